@@ -40,6 +40,23 @@ fn version_6_rolls_in_four_batches() -> Result<()> {
 }
 
 #[test]
+fn a_new_count_or_minimum_starts_from_the_running_workers() -> Result<()> {
+    let scaled = |min: u32| {
+        let bounds = json!({ "minWorkers": min, "maxWorkers": 12 });
+        Program::default().with("ec2", json!({ "autoScaling": bounds }))
+    };
+    on_both(|client| {
+        client.apply(&scaled(2))?.success()?;
+        apply_and_compare(client, &scaled(8).with(TYPE, "r5.xlarge"))?.success()?.shows("2 nodes in 1 batch")?;
+        client.simulator().set_group_size(REGION, "Workers", 8, 10, 12);
+        let fixed = |count: u32| Program::default().with("ec2.workerCount", count);
+        client.preview(&fixed(2))?.shows("workers: from 10 to 2; the 8 that leave")?;
+        client.preview(&fixed(0))?.shows("from 10 to 0, so no query can run")?;
+        client.preview(&fixed(12))?.shows("10 nodes in 4 batches").map(drop)
+    })
+}
+
+#[test]
 fn vcpu_estimate_includes_type_and_count() -> Result<()> {
     on_both(|client| {
         let program = Program::default().with("ec2.workerCount", 8).with(TYPE, "r5.xlarge");

@@ -35,7 +35,8 @@ pub async fn replan(
     let turn = rolls::time_before_workers(prior, inputs, plan);
     let scaled = Scaled::read(ports, prior, inputs, plan, turn).await?;
     live.workers = scaled.as_ref().and_then(|scaled| scaled.wanted);
-    if live.workers.is_some() {
+    live.workers_before = scaled.as_ref().and_then(Scaled::size_before_change);
+    if live.workers.or(live.workers_before).is_some() {
         *plan = plan_with_live_values(settings, prior, inputs, &live);
     }
     Ok(scaled)

@@ -260,7 +260,7 @@ async fn checked(context: Context<'_>, prior: &Prior, inputs: &Inputs, mut plan:
     let ports = context.ports;
     let mut scaled = live_plan::replan(context, prior, inputs, &mut plan).await?;
     if let Some(found @ Scaled { owner: Owner::Queries(_), .. }) = &scaled
-        && let Some(line) = workers::notes::kept(ports, prior, found).await
+        && let Some(line) = workers::notes::kept(ports, prior, inputs, found).await
     {
         ports.progress.report(Progress::Info(line));
     }

@@ -125,7 +125,7 @@ async fn of_update(
     if let Some(scaled) = scaled {
         plan.notes.add(
             NoteTopic::Effects,
-            until_cancelled(ports, workers::notes::kept(ports, prior, scaled)).await.flatten(),
+            until_cancelled(ports, workers::notes::kept(ports, prior, inputs, scaled)).await.flatten(),
         );
     }
     let facts = unless_cancelled(ports, guard::update(context, prior, inputs, plan)).await?;

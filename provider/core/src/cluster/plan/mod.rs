@@ -99,6 +99,8 @@ pub fn plan_with_settings(settings: Option<&Settings>, prior: Option<&Prior>, in
 pub struct Live {
     /// The number of workers, if it is managed outside of the program.
     pub workers: Option<u32>,
+    /// The number before the update, if the program's count or bounds change it.
+    pub workers_before: Option<u32>,
     /// The images, if the update chooses any.
     pub images: Option<images::ImageChanges>,
 }
@@ -170,6 +172,8 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
     let rolls = if replace.is_empty() && !custom {
         let [had, gets] =
             [&from.inputs, to].map(|inputs| if sized.is_some() { inputs.clone() } else { maybe_scaled(inputs) });
+        // Scaling may start a worker before the update reaches an empty group.
+        let had = live.workers_before.map_or(had, |workers| at_size(&from.inputs, workers.max(1)));
         rolls::of(&template, &Prior { inputs: had, ..from.clone() }, &gets, &changes, !restart.is_empty())
     } else {
         Vec::new()

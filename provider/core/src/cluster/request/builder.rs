@@ -125,7 +125,11 @@ impl RequestBuilder<'_> {
             let source = if self.inputs.written(field).has_unknown() { &prior.inputs } else { self.inputs };
             inputs.set(field, source.written(field).clone());
         }
-        let live = Live { workers: self.live_workers(), images: None };
+        let live = Live {
+            workers: self.live_workers(),
+            workers_before: self.scaled.and_then(Scaled::size_before_change),
+            images: None,
+        };
         let plan = plan_with_live_values(self.context.settings, prior, &inputs, &live);
         RequestBuilder { inputs: &inputs, plan: &plan, ..self }.draft().await.ok().map(|(request, _)| request)
     }

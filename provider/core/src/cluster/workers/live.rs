@@ -120,6 +120,14 @@ impl Scaled {
         request.parameters.insert(parameter.name.to_owned(), ParameterValue::Text(size));
     }
 
+    /// Returns the current size if the program's count or a new minimum takes its place.
+    #[must_use]
+    pub fn size_before_change(&self) -> Option<u32> {
+        let now = self.group.desired;
+        let is_raised = |wanted| self.moves_bounds && wanted > now && wanted == self.owner.within(now);
+        self.wanted.is_none_or(is_raised).then_some(now)
+    }
+
     /// Returns whether [`Self::widened_bounds`] keeps at least one worker in a group that is about to be replaced.
     #[must_use]
     pub fn needs_old_worker(&self) -> bool {

@@ -38,8 +38,14 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message>
                 .text(" is `external`: the size of the group is kept"),
         );
     }
-    let before = prior.inputs.integer(&ec2::WORKER_COUNT)?;
-    let after = inputs.integer(&ec2::WORKER_COUNT)?;
+    if Owner::of(&prior.inputs) == Owner::Operators {
+        return Some(Message::new("workers: no longer set by operators, but by ").field(&ec2::WORKER_COUNT));
+    }
+    of_resize(owner::written(&prior.inputs)?, inputs)
+}
+
+fn of_resize(before: u32, inputs: &Inputs) -> Option<Message> {
+    let after = owner::written(inputs)?;
     let counts = format!("workers: from {before} to {after}");
     let counts = if after == 0 { format!("{counts}, so no query can run") } else { counts };
     Some(if after < before {
@@ -64,8 +70,11 @@ pub fn untested(inputs: &Inputs, plan: &Plan) -> Option<Message> {
 }
 
 /// Returns the note about a worker count that differs from the program's. Calls AWS to find out why scaling chose it.
-pub async fn kept(ports: Ports<'_>, prior: &Prior, scaled: &Scaled) -> Option<Message> {
-    let Scaled { group, wanted: Some(wanted), stored, .. } = scaled else { return None };
+pub async fn kept(ports: Ports<'_>, prior: &Prior, inputs: &Inputs, scaled: &Scaled) -> Option<Message> {
+    let Scaled { group, wanted, stored, .. } = scaled;
+    let Some(wanted) = wanted else {
+        return of_resize(group.desired, inputs).filter(|_| owner::written(inputs) != Some(group.desired));
+    };
     if scaled.owner == Owner::Program
         || owner::written(&prior.inputs) == Some(group.desired) && *wanted == group.desired
     {
