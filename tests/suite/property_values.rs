@@ -288,3 +288,31 @@ fn the_names_in_a_catalog_are_checked() -> Result<()> {
 fn an_unknown_property_without_a_dot_is_not_taken_for_a_comment() -> Result<()> {
     expect_file(&cluster(), "config.properties", &[("graceful-shutdown-timeout=0s", Refused("remove it, or move it"))])
 }
+
+#[test]
+fn formats_bounds_and_required_properties_are_checked() -> Result<()> {
+    let right = "query.execution-policy=phased\nsql.forced-session-time-zone=Europe/Berlin\nsql.path=a.b, c.d\n\
+                 sql.default-catalog=a\nsql.default-schema=b\nweb-ui.authentication.type=fixed\nweb-ui.user=ada";
+    on_both(|client| {
+        for (file, text, expected) in [
+            ("config.properties", right, Accepted),
+            ("config.properties", "query.execution-policy=phase", Warning("phased or all-at-once")),
+            ("config.properties", "sql.forced-session-time-zone=Berlin", Warning("such as Europe/Berlin")),
+            ("config.properties", "sql.path=a.b.c", Warning("CATALOG.SCHEMA")),
+            ("config.properties", "sql.default-schema=b", Refused("without sql.default-catalog")),
+            ("config.properties", "web-ui.authentication.type=fixed", Refused("without web-ui.user")),
+            ("config.properties", "query.max-memory=2GB\u{a0}", Refused("remove the space")),
+            ("node.properties", "node.pool=A-b", Warning("node.pool must be")),
+            ("event-listener.properties", "# off", Warning("lacks event-listener.name")),
+            ("jvm.config", "-Xss0\n-XX:ReservedCodeCacheSize=4G\n-XX:ReservedCodeCacheSize=2G", Accepted),
+            ("jvm.config", "-Xmx16", Refused("-Xmx below 1m")),
+            ("jvm.config", "-Xss100k", Refused("-Xss below 128k")),
+            ("jvm.config", "-XX:ReservedCodeCacheSize=512", Refused("is in bytes")),
+            ("jvm.config", "-XX:G1HeapRegionSize=1G", Refused("above 512m")),
+        ] {
+            let (_folder, program) = with_files(&Program::default(), &[(file, text)])?;
+            expect(client, &program, expected).map_err(|error| error.context(text))?;
+        }
+        Ok(())
+    })
+}

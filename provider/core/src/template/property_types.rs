@@ -21,6 +21,7 @@ const CLIENTS_OF_PRESTODB: &str = "discovery dynamic event exchange failure-dete
                                    workerInfo";
 /// How the other properties start that the server binds with a prefix: those of discovery and of Thrift.
 const PREFIXED: [&str; 4] = ["db.location", "pool", "store.", "thrift."];
+const NO_BREAK_SPACE: char = '\u{a0}';
 const SIZE_UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 /// Each unit, and its seconds.
 const TIME_UNITS: [(&str, f64); 7] =
@@ -73,6 +74,8 @@ impl Row {
     fn accepts(&self, engine: Engine, value: &str) -> bool {
         match self.value_type {
             "text" => true,
+            // Java trims no such space.
+            _ if value.contains(NO_BREAK_SPACE) => false,
             "boolean" => ["true", "false"].iter().any(|word| value.eq_ignore_ascii_case(word)),
             "choice" => {
                 let name = if engine.is_prestodb() { value.to_owned() } else { value.replace('-', "_") };
@@ -142,7 +145,11 @@ pub fn check(engine: Engine, scope: Scope, name: &str, value: &str) -> Option<Wr
         return None;
     }
     // Only Trino trims the values that it loads.
-    let value = if engine.is_prestodb() { value } else { value.trim() };
+    let value = if engine.is_prestodb() {
+        value
+    } else {
+        value.trim_matches(|one: char| one.is_whitespace() && one != NO_BREAK_SPACE)
+    };
     let kind = if scope == Scope::Server { "server" } else { "catalog" };
     let unprefixed = http_client(name).and_then(|at| name.get(at..)).filter(|_| scope == Scope::Server);
     let known = Vec::from_iter(rows(kind, name).chain(rows(kind, unprefixed.unwrap_or_default())));

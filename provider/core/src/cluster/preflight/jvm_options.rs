@@ -18,6 +18,16 @@ const INCLUDES: [&str; 3] = ["@", "-XX:Flags=", "-XX:VMOptionsFile="];
 /// Prefixes of flags that have their own syntax.
 const OF_FLIGHT_RECORDER: [&str; 2] = ["-XX:FlightRecorderOptions", "-XX:StartFlightRecording"];
 const SIZES: [&str; 4] = ["-Xmn", "-Xms", "-Xmx", "-Xss"];
+/// Options that are often tuned, with the bounds beyond which neither Java 17 nor 25 starts the engine.
+const BOUNDS: [(&str, &str, &str); 7] = [
+    ("-Xms", "1m", ""),
+    ("-Xmx", "1m", ""),
+    ("-Xss", "128k", ""),
+    ("-XX:G1HeapRegionSize=", "", "512m"),
+    ("-XX:MaxMetaspaceSize=", "1m", ""),
+    ("-XX:ParallelGCThreads=", "1", ""),
+    ("-XX:ReservedCodeCacheSize=", "1m", "2g"),
+];
 /// The kinds of flags that need another flag before them.
 const UNLOCKS: [(&str, &str); 2] =
     [("diagnostic", "-XX:+UnlockDiagnosticVMOptions"), ("experimental", "-XX:+UnlockExperimentalVMOptions")];
@@ -59,6 +69,7 @@ pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
         let problem = syntax(text, before)
             .or_else(|| of_flag(text, before, config.engine.java()))
             .filter(|problem| *problem.code != PROPERTY_REMOVED || !texts.contains(&IGNORE_UNKNOWN))
+            .or_else(|| out_of_bounds(text, &texts))
             .or_else(|| second_collector(text, before, &texts, !is_merged))
             .or_else(|| log_file(text, has_own_image(case)))
             .or_else(|| text_after_value(text))?;
@@ -162,6 +173,18 @@ fn unknown(name: &str, java: &'static str) -> Option<Problem> {
         what: format!("Java {java} may not have this flag, and does not start then"),
         instead: near.map_or_else(|| "check its name".to_owned(), |near| format!("use {near}")),
     })
+}
+
+/// Only the last line with an option counts. Zero selects the default of two sizes.
+fn out_of_bounds(option: &str, all: &[&str]) -> Option<Problem> {
+    let (name, least, most) = BOUNDS.into_iter().find(|(name, ..)| option.starts_with(name))?;
+    let counts =
+        all.iter().rfind(|one| one.starts_with(name)) == Some(&option) && !["-Xms0", "-Xss0"].contains(&option);
+    let value = bytes(option.strip_prefix(name)?).filter(|_| counts)?;
+    let too_small = bytes(least).filter(|least| value < *least).map(|_| format!("below {least}"));
+    let bound = too_small.or_else(|| bytes(most).filter(|most| value > *most).map(|_| format!("above {most}")))?;
+    let what = format!("Java does not start with {} {bound}", name.trim_end_matches('='));
+    Some(refused(&WRONG_PROPERTY_VALUE, what, "correct the value; a size without k, m or g is in bytes"))
 }
 
 /// `keeps_g1`: whether nodes choose G1, whatever the folder says.

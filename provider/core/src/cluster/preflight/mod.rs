@@ -56,6 +56,7 @@ mod single_machine;
 mod snapshots;
 mod storage;
 mod tags;
+mod text_values;
 mod user_data;
 mod variables;
 mod worker_capacity;

@@ -1,14 +1,24 @@
-//! Checks a folder's `log.properties` and `node.properties` for lines that stop the engine.
+//! Checks a folder's `log.properties`, `node.properties` and files of plugins for mistakes that stop the engine.
 
 use starburst_schema::codes::input::{SETTING_NOT_USABLE, WRONG_PROPERTY_VALUE};
 
 use super::server_config::{NODE_PROPERTIES, ServerConfig, Setting};
+use super::text_values::is_node_name;
 use super::{Case, ignored_lines};
 use crate::cluster::inputs::properties::entries;
 use crate::failure::{Message, Violation};
 
 /// Source: Airlift, `Level`.
 const LEVELS: [&str; 6] = ["OFF", "TRACE", "DEBUG", "INFO", "WARN", "ERROR"];
+/// Files in `etc`, each with the property that the engine requires if the file exists.
+const PLUGIN_FILES: [(&str, &str); 6] = [
+    ("access-control", "name"),
+    ("event-listener", "name"),
+    ("group-provider", "name"),
+    ("password-authenticator", "name"),
+    ("resource-groups", "configuration-manager"),
+    ("session-property-config", "configuration-manager"),
+];
 
 /// Returns the first such line of each kind.
 pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
@@ -16,6 +26,7 @@ pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
     let all = [
         log_level(config, is_certain),
         environment(config, is_certain),
+        unnamed_plugin(config),
         line_without_equals_sign(case, config, is_certain),
     ];
     all.into_iter().flatten().collect()
@@ -32,13 +43,25 @@ fn log_level(config: &ServerConfig, is_certain: bool) -> Option<Violation> {
     Some(setting.violation(&WRONG_PROPERTY_VALUE, is_certain, "the engine does not start with this level", instead))
 }
 
+/// A warning, because not every role loads each file.
+fn unnamed_plugin(config: &ServerConfig) -> Option<Violation> {
+    let mut all = PLUGIN_FILES.iter().map(|(kind, key)| (format!("etc/{kind}.properties"), format!("{kind}.{key}")));
+    let exists = |name: &str| config.files.iter().any(|file| file.name == name);
+    let (file, name) = all.find(|(file, name)| exists(file) && !config.properties(file).contains_key(name))?;
+    let message = Message::new(format!("`{file}` lacks {name}, so {} may not start", config.nodes()));
+    Some(Violation::warning(
+        &SETTING_NOT_USABLE,
+        config.folder.clone(),
+        message,
+        Message::new("set it, or remove the file"),
+    ))
+}
+
 /// Source: Airlift, `NodeConfig`.
 fn environment(config: &ServerConfig, is_certain: bool) -> Option<Violation> {
     let setting = config.properties(NODE_PROPERTIES).remove("node.environment")?;
     let name = setting.value.trim();
-    let is_plain = |character: char| character.is_ascii_lowercase() || character.is_ascii_digit();
-    let is_valid = name.starts_with(is_plain) && name.chars().all(|one| is_plain(one) || one == '_');
-    (!is_valid && !name.contains("${")).then(|| {
+    (!is_node_name(name) && !name.contains("${")).then(|| {
         let problem = "node.environment must match [a-z0-9][_a-z0-9]*";
         setting.violation(&WRONG_PROPERTY_VALUE, is_certain, problem, Message::new("change it, or remove the line"))
     })

@@ -8,7 +8,9 @@ use starburst_schema::{Field, Role};
 use super::catalog_names::{self, CONNECTORS};
 use super::configuration::is_catalog;
 use super::server_config::{CONFIG, ServerConfig, Setting, fields_of, has_own_image, is_downgrade};
-use super::{Case, contents, heap, jvm_options, other_files, presto_settings, related_properties, variables};
+use super::{
+    Case, contents, heap, jvm_options, other_files, presto_settings, related_properties, text_values, variables,
+};
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::access::{CERTIFICATES, LOGINS};
 use crate::cluster::inputs::connectors::connectors;
@@ -93,6 +95,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
             all.extend(of_system_properties(&config));
             all.extend(of_catalog_files(case, &config));
             all.extend(related_properties::violations(case, &config));
+            all.extend(text_values::violations(&config));
             all.extend(heap::violations(case, &config));
             all.extend(jvm_options::violations(case, &config));
             all.extend(other_files::violations(case, &config));

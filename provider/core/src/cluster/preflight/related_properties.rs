@@ -69,7 +69,8 @@ pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
     }
     if config.is_complete && config.engine.trino_release().is_some() {
         all.extend(config.settings.iter().filter_map(|(name, setting)| switched_off(case, config, name, setting)));
-        all.extend([spooling_key(config), session_timeout(case, config)].into_iter().flatten());
+        all.extend(missing_properties(config));
+        all.extend(session_timeout(case, config));
     }
     if config.role == Role::Coordinator {
         all.extend(
@@ -147,13 +148,20 @@ fn may_be_on(case: &Case<'_>, config: &ServerConfig, switch: &str, value: &str) 
         || config.role == Role::Coordinator && switching_inputs(switch, value).iter().copied().any(is_set)
 }
 
-/// Source: Trino 476 and 483, `SpoolingConfig`.
-fn spooling_key(config: &ServerConfig) -> Option<Violation> {
-    let setting = config.get(SPOOLING).filter(|setting| is(setting, "true"))?;
-    config.get(SPOOLING_KEY).is_none().then(|| {
-        let problem = format!("without {SPOOLING_KEY}, {} do not start", config.nodes());
-        conflict(setting, config.is_certain, &problem, "set the key in the configuration folder")
-    })
+/// Source: Trino, `SpoolingConfig`, `FixedUserWebUiConfig` and `QuerySessionSupplier`.
+fn missing_properties(config: &ServerConfig) -> Vec<Violation> {
+    let of_coordinator = |name| config.get(name).filter(|_| config.role == Role::Coordinator);
+    let has_web_ui = !config.get("web-ui.enabled").is_some_and(|one| is(one, "false"));
+    let all = [
+        (config.get(SPOOLING).filter(|one| is(one, "true")), SPOOLING_KEY, "set the key in the configuration folder"),
+        (of_coordinator(WEB_UI_LOGIN).filter(|one| is(one, "fixed") && has_web_ui), "web-ui.user", "set it too"),
+        (of_coordinator("sql.default-schema"), "sql.default-catalog", "set it too"),
+    ];
+    let violation = |(setting, needed, instead): (Option<&Setting>, &str, &str)| {
+        let problem = format!("without {needed}, {} do not start", config.nodes());
+        Some(conflict(setting.filter(|_| config.get(needed).is_none())?, config.is_certain, &problem, instead))
+    };
+    all.into_iter().filter_map(violation).collect()
 }
 
 /// The timeout belongs to the web UI's login form, which OpenID Connect replaces.
