@@ -4,7 +4,7 @@ use starburst_schema::codes::input::{EMPTY_SCRIPT, FOLDER_WITHOUT_ETC, UNREADABL
 use starburst_schema::fields::access::{GROUPS_FILE, RULES};
 use starburst_schema::{FIELDS, Kind};
 
-use super::folders::Folders;
+use super::folders::{Files, Folders};
 use super::server_config::effective_settings;
 use super::{
     Case, access, aws_catalogs, configuration, contents, groups_file, ignored_lines, incomplete_catalogs,
@@ -76,7 +76,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
 }
 
 /// Returns the files of a local folder or of an archive in S3, without reporting a failure.
-pub async fn read_folder(ports: Ports<'_>, case: &Case<'_>, path: &Path) -> Option<Vec<LocalEntry>> {
+pub async fn read_folder(ports: Ports<'_>, case: &Case<'_>, path: &Path) -> Option<Files> {
     match case.folders.local(ports, path, case.inputs.at(path)).await {
         Ok(None) => ignored_lines::read_from_s3(ports, case, path, &mut Violations::default()).await,
         local => local.ok().flatten(),

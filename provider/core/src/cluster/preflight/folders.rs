@@ -1,6 +1,7 @@
 //! Reads each local folder and each archive in S3 once, however many rules need it.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use futures_util::lock::Mutex;
 use starburst_schema::Field;
@@ -17,13 +18,15 @@ use crate::value::Value;
 /// Maximum size of an archive that the preview reads from S3.
 const LARGEST_ARCHIVE: u64 = 64 << 20;
 
+/// The files of a folder, which all rules share.
+pub type Files = Arc<[LocalEntry]>;
 /// The files of an archive, or why it cannot be read.
-type Unpacked = Result<Vec<LocalEntry>, String>;
+type Unpacked = Result<Files, String>;
 
 /// The folders that one preflight has read.
 #[derive(Default)]
 pub struct Folders {
-    by_input: Mutex<BTreeMap<Path, Option<Vec<LocalEntry>>>>,
+    by_input: Mutex<BTreeMap<Path, Option<Files>>>,
     by_uri_and_checksum: Mutex<BTreeMap<(String, Option<String>), Unpacked>>,
 }
 
@@ -40,15 +43,10 @@ pub fn checksum_field(path: &Path) -> Option<&'static Field> {
 
 impl Folders {
     /// Returns the [`local_entries`] of the input at `path`.
-    pub async fn local(
-        &self,
-        ports: Ports<'_>,
-        path: &Path,
-        value: &Value,
-    ) -> Result<Option<Vec<LocalEntry>>, Failure> {
+    pub async fn local(&self, ports: Ports<'_>, path: &Path, value: &Value) -> Result<Option<Files>, Failure> {
         let mut known = self.by_input.lock().await;
         if !known.contains_key(path) {
-            known.insert(path.clone(), local_entries(ports, path, value).await?);
+            known.insert(path.clone(), local_entries(ports, path, value).await?.map(Files::from));
         }
         Ok(known.get(path).cloned().flatten())
     }
@@ -64,7 +62,7 @@ impl Folders {
                 Ok(Some(archive)) if checksum.is_some_and(|sum| !sum.eq_ignore_ascii_case(&sha256(&archive))) => {
                     Err(format!("{uri} does not match its checksum"))
                 }
-                Ok(Some(archive)) => ports.files.unpack(uri, &archive),
+                Ok(Some(archive)) => ports.files.unpack(uri, &archive).map(Files::from),
                 Ok(None) => Err(format!("{uri} does not exist or has more than {} MiB", LARGEST_ARCHIVE >> 20)),
                 Err(error) => Err(error.message),
             };

@@ -4,7 +4,7 @@ use starburst_schema::codes::input::{LINE_IGNORED, NOT_CHECKED, SET_TWICE};
 use starburst_schema::fields::{access, presto, stack};
 
 use super::Case;
-use super::folders::checksum_field;
+use super::folders::{Files, checksum_field};
 use super::server_config::effective_settings;
 use crate::cluster::inputs::access::{has_https, has_login, has_rules};
 use crate::cluster::inputs::effective::Inputs;
@@ -96,12 +96,7 @@ fn has(inputs: &Inputs, feature: &str) -> bool {
 }
 
 /// Returns the files of a folder at an `s3://` URI. Warns if the folder of a coordinator with a login cannot be read.
-pub async fn read_from_s3(
-    ports: Ports<'_>,
-    case: &Case<'_>,
-    path: &Path,
-    found: &mut Violations,
-) -> Option<Vec<LocalEntry>> {
+pub async fn read_from_s3(ports: Ports<'_>, case: &Case<'_>, path: &Path, found: &mut Violations) -> Option<Files> {
     let uri = scalar(case.inputs.at(path)).filter(|_| case.plan.template.supports(Feature::LiveAccess))?;
     // With an unknown checksum, the same apply may still replace the archive.
     let checksum = Some(case.inputs.written(checksum_field(path)?)).filter(|checksum| !checksum.is_unknown())?;

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, presto, settings};
 use starburst_schema::{Code, Field, Role};
 
+use super::folders::Files;
 use super::{Case, files, ignored_lines};
 use crate::cluster::inputs::properties::{PropertyFile, entries};
 use crate::failure::{Message, Violation};
@@ -58,7 +59,7 @@ pub struct ServerConfig {
     /// These override `settings`. The engine ignores those that it does not use.
     pub system_properties: BTreeMap<String, Setting>,
     pub folder: Path,
-    pub files: Vec<LocalEntry>,
+    pub files: Files,
     /// Whether every value is known, and the folder was read.
     pub is_complete: bool,
 }
@@ -69,7 +70,7 @@ impl ServerConfig {
         let (inputs, (own, folder)) = (case.inputs, fields_of(role));
         let is_set = !inputs.is_absent(folder);
         let folder = Path::from(folder);
-        let files = if is_set { files::read_folder(ports, case, &folder).await } else { Some(Vec::new()) };
+        let files = if is_set { files::read_folder(ports, case, &folder).await } else { Some(Files::default()) };
         let is_complete =
             files.is_some() && ![own, &settings::PROPERTIES].iter().any(|one| inputs.written(one).has_unknown());
         let files = files.unwrap_or_default();

@@ -4,6 +4,7 @@ use starburst_schema::Role;
 use starburst_schema::codes::input::SET_BY_NODE;
 use starburst_schema::fields::{presto, settings};
 
+use super::folders::Files;
 use super::server_config::{NODE_PROPERTIES, effective_settings, fields_of, settings_in};
 use super::{Case, files};
 use crate::cluster::inputs::effective::Inputs;
@@ -128,8 +129,11 @@ async fn wanted(ports: Ports<'_>, case: &Case<'_>, role: Role) -> Option<Shared>
     if [own, &settings::PROPERTIES].iter().any(|field| inputs.written(field).has_unknown()) {
         return None;
     }
-    let files =
-        if inputs.is_absent(folder) { Vec::new() } else { files::read_folder(ports, case, &folder.into()).await? };
+    let files = if inputs.is_absent(folder) {
+        Files::default()
+    } else {
+        files::read_folder(ports, case, &folder.into()).await?
+    };
     Some(Shared::of(inputs, role, &files))
 }
 
@@ -140,7 +144,7 @@ async fn running(ports: Ports<'_>, case: &Case<'_>) -> Option<Shared> {
         case.plan.changes_any(&[own, folder, &settings::PROPERTIES, &presto::WORKER_CONFIGURATION_SHA256]);
     let prior = case.prior.filter(|_| has_changes && case.plan.rolls.iter().any(|roll| roll.role == Role::Worker))?;
     let files = if prior.inputs.is_absent(folder) {
-        Vec::new()
+        Files::default()
     } else {
         let uri = prior.private_state.uploaded.get(folder.path).cloned().or_else(|| prior.inputs.text(folder))?;
         case.folders.archive(ports, &uri, None).await?.ok()?
