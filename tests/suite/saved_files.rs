@@ -4,6 +4,7 @@ use std::fs;
 
 use anyhow::{Context, Result};
 use serde_json::{Value as Json, json};
+use sha2::{Digest, Sha256};
 use starburst_tests::support::deployment::{Program, on_both};
 use tempfile::TempDir;
 
@@ -73,7 +74,10 @@ fn a_path_that_trino_needs_to_start_is_an_error() -> Result<()> {
 fn the_group_file_of_a_folder_is_checked_and_compared() -> Result<()> {
     let provider = ("group-provider.properties", "group-provider.name=file\nfile.group-file=etc/teams.txt");
     let with_teams = |text: &str| with_files(&Program::default(), &[provider, ("teams.txt", text)]);
-    let (_first, first) = with_teams("bi:ada,ben")?;
+    let (folder, first) = with_teams("bi:ada,ben")?;
+    // An archive may be larger than a group file, whose limit is 8 MiB.
+    let noise = (0..300_000_u32).flat_map(|number| Sha256::digest(number.to_le_bytes()));
+    fs::write(folder.path().join("etc/agent.jar"), Vec::from_iter(noise))?;
     let (_wrong, wrong) = with_teams("# teams\nbi:ada;ben")?;
     let (_next, next) = with_teams("bi:ada")?;
     on_both(|client| {

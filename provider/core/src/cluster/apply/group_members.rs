@@ -12,6 +12,7 @@ use crate::cluster::inputs::local_files::local_entries;
 use crate::cluster::inputs::parameters::scalar;
 use crate::cluster::inputs::{groups_file, marks, uploads};
 use crate::cluster::plan::access_lines;
+use crate::cluster::preflight::folders::Folders;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
@@ -55,8 +56,7 @@ async fn of_folder(ports: Ports<'_>, prior: &Prior, inputs: &Inputs, plan: &Plan
 }
 
 async fn members_in_archive(ports: Ports<'_>, uri: &str) -> Option<Members> {
-    let archive = content(ports, uri).await?;
-    members_in_folder(&ports.files.unpack(uri, &archive).ok()?)
+    members_in_folder(&Folders::default().archive(ports, uri, None).await?.ok()?)
 }
 
 fn members_in_folder(entries: &[LocalEntry]) -> Option<Members> {

@@ -30,8 +30,7 @@ pub fn rules(content: &[u8], found: &mut Violations) {
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let is_of_coordinators = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
     let Some(file) = in_folder(entries).filter(|_| is_of_coordinators) else { return };
-    // A bootstrap script may still correct the file.
-    let is_refused = case.changes(path) && case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT);
+    let is_refused = case.changes(path) && !case.has_script();
     let mut own = Violations::default();
     of_lines(&file.content, &mut own);
     for one in own.into_found() {

@@ -17,7 +17,7 @@ mod duration;
 mod duration_tests;
 mod encryption;
 mod files;
-mod folders;
+pub(super) mod folders;
 mod groups_file;
 mod handover;
 mod heap;
@@ -127,6 +127,11 @@ impl Case<'_> {
     /// Returns the release that nodes install, if the engine is known to be Trino.
     fn release(&self) -> Option<u32> {
         self.engine?.trino_release()
+    }
+
+    /// Returns whether a bootstrap script runs. It may still correct or add files, so their mistakes are only warnings.
+    fn has_script(&self) -> bool {
+        self.inputs.is_written(&presto::BOOTSTRAP_SCRIPT)
     }
 
     /// Returns whether the engine has not yet run with this value.

@@ -90,7 +90,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
 fn is_read_as_written(case: &Case<'_>, path: &Path, entries: &[LocalEntry], (name, value): (&str, &str)) -> bool {
     let is_as_published = case.release().is_some()
         && case.inputs.is_absent(&presto::PACKAGE_URI)
-        && case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT)
+        && !case.has_script()
         && !has_own_image(case);
     let is_plain = !["${", ",", "./", "//", "etc/starburst-node"].into_iter().any(|part| value.contains(part));
     let is_read = match name {
@@ -172,7 +172,7 @@ fn is_on_volume(case: &Case<'_>, place: &str) -> bool {
 
 /// Each server creates its spill path at the start, and the engine's user cannot create `/data`.
 fn on_coordinators(case: &Case<'_>, path: &Path, subject: &str, name: &str) -> Violation {
-    let is_as_published = case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT) && !has_own_image(case);
+    let is_as_published = !case.has_script() && !has_own_image(case);
     let make =
         if is_as_published && name.ends_with("spiller-spill-path") { Violation::error } else { Violation::warning };
     let message = Message::new(format!("{subject}{name} is below /data, which only workers have"));

@@ -46,8 +46,7 @@ pub fn is_only_in_trino(engine: Engine, name: &str) -> bool {
 
 /// Applies the rules to the files of a configuration folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
-    // A bootstrap script may still correct the files.
-    let is_final = !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
+    let is_final = !case.has_script();
     let needs_login_files = case.engine.is_some_and(|engine| engine.is_prestodb())
         && has_login(case.inputs)
         && *path == Path::from(&presto::COORDINATOR_CONFIGURATION);

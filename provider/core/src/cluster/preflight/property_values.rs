@@ -190,7 +190,7 @@ fn of_catalogs(case: &Case<'_>, engine: Engine) -> Vec<Violation> {
         let path = connector.path().key("name");
         let named = case.inputs.at(&path).as_text();
         if let Some(name) = named.filter(|_| is_certain(&path) && is_published(case, engine)) {
-            let has_no_plugins = case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT) && !has_own_image(case);
+            let has_no_plugins = !case.has_script() && !has_own_image(case);
             all.extend(of_connector(engine, &inline(path.clone(), name), has_no_plugins));
         }
         let kind = named.unwrap_or(connector.form);

@@ -21,8 +21,7 @@ const WITHOUT_HADOOP: u32 = 481;
 /// Applies the rules to the files of a configuration folder.
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     let Some(release) = case.release() else { return };
-    // A bootstrap script may still correct the files.
-    let is_final = !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
+    let is_final = !case.has_script();
     for entry in entries.iter().filter(|entry| entry.name == CONFIG || is_catalog(&entry.name)) {
         let file = PropertyFile::parse(&String::from_utf8_lossy(&entry.content));
         let all = Vec::from_iter(file.pairs());

@@ -89,8 +89,7 @@ impl ServerConfig {
         for settings in [&mut all, &mut system_properties] {
             settings.retain(|name, _| ignored_lines::reservation(inputs, &folder, name).is_none());
         }
-        // A bootstrap script may still correct the files.
-        let is_as_published = inputs.is_absent(&presto::PACKAGE_URI) && inputs.is_absent(&presto::BOOTSTRAP_SCRIPT);
+        let is_as_published = inputs.is_absent(&presto::PACKAGE_URI) && !case.has_script();
         let is_certain = is_as_published && property_types::is_covered(engine);
         let is_new = case.is_new(&folder) || case.switches(&presto::BOOTSTRAP_SCRIPT) || is_downgrade(case);
         let is_untried = is_as_published && is_new;

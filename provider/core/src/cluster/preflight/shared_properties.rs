@@ -104,8 +104,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
     let differences = coordinators.differences(&workers);
     for Difference { property, is_set_by_second } in &differences {
         let (outcome, is_fatal) = outcome(property);
-        // A bootstrap script may still correct the files.
-        let is_refused = is_fatal && !case.inputs.is_written(&presto::BOOTSTRAP_SCRIPT);
+        let is_refused = is_fatal && !case.has_script();
         let make = if is_refused { Violation::error } else { Violation::warning };
         let message = Message::new(format!("coordinators and workers differ in {property}, so {outcome}"));
         let instead = Message::new("remove the property, or set the same value for both");

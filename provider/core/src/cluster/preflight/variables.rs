@@ -29,7 +29,7 @@ pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
 
 /// Checks one value, unless a bootstrap script or an image may set variables.
 pub fn of_setting(case: &Case<'_>, setting: &Setting) -> Option<Violation> {
-    if !case.inputs.is_absent(&presto::BOOTSTRAP_SCRIPT) || has_own_image(case) {
+    if case.has_script() || has_own_image(case) {
         return None;
     }
     let mut names = setting.value.split("${ENV:").skip(1).filter_map(|rest| Some(rest.split_once('}')?.0));
