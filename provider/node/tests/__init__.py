@@ -1,5 +1,6 @@
 """Unit tests of the node program: `python3 -m unittest`, in the folder above."""
 
+import os
 import sys
 
 
@@ -10,3 +11,5 @@ def _refuse_other_hosts(event, arguments):
 
 
 sys.addaudithook(_refuse_other_hosts)
+# `openssl x509` spends most of its time loading the machine's root certificates, which no test needs.
+os.environ["SSL_CERT_FILE"] = os.devnull
