@@ -1,6 +1,7 @@
 //! The plugin under test, built once for a test process.
 
 use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -83,13 +84,26 @@ pub fn mirror(executable: &Path, folder: &Path) -> Result<()> {
     for host in HOSTS {
         let place = folder.join(host).join(SOURCE).join(VERSION).join(PLATFORM);
         fs::create_dir_all(&place).with_context(|| format!("creating {}", place.display()))?;
-        let name = place.join(format!("{TERRAFORM_PLUGIN}_v{VERSION}"));
-        // A temporary folder may be on another file system.
-        if fs::hard_link(executable, &name).is_err() {
-            fs::copy(executable, &name).with_context(|| format!("copying {}", name.display()))?;
-        }
+        link(executable, &place.join(format!("{TERRAFORM_PLUGIN}_v{VERSION}")))?;
     }
     Ok(())
+}
+
+/// Writes a script that becomes the test build under Terraform's name. Each command of Terraform computes the checksum
+/// of what it has installed, which for that build takes ten times as long as a small plan.
+pub fn launcher(folder: &Path) -> Result<PathBuf> {
+    let (executable, script) = (folder.join(TERRAFORM_PLUGIN), folder.join("launcher"));
+    link(&pulumi()?, &executable)?;
+    let quoted = executable.display().to_string().replace('\'', r"'\''");
+    fs::write(&script, format!("#!/bin/sh\nexec '{quoted}' \"$@\"\n")).context("writing the plugin's launcher")?;
+    fs::set_permissions(&script, fs::Permissions::from_mode(0o755))?;
+    Ok(script)
+}
+
+/// Copies the file if the new name is on another file system, as a temporary folder may be.
+fn link(file: &Path, name: &Path) -> Result<()> {
+    let copy = |_| fs::copy(file, name).map(drop);
+    fs::hard_link(file, name).or_else(copy).with_context(|| format!("copying {}", name.display()))
 }
 
 /// Returns the filesystem mirror with the official AWS provider, as set in the environment.

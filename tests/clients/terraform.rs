@@ -133,9 +133,9 @@ pub struct TerraformProject {
 impl TerraformProject {
     /// Creates the project and runs `init`, which installs the plugin from a filesystem mirror.
     pub fn new(options: ProjectOptions) -> Result<Self> {
-        let executable = options.plugin.clone().map_or_else(plugin::pulumi, Ok)?;
-        let further = options.mirror.clone();
+        let (executable, further) = (options.plugin.clone(), options.mirror.clone());
         let project = Self::without_plugin(options)?;
+        let executable = executable.map_or_else(|| plugin::launcher(project.folder.path()), Ok)?;
         let mirror = project.folder.path().join("mirror");
         plugin::mirror(&executable, &mirror)?;
         let ours: Vec<String> = plugin::HOSTS.iter().map(|host| format!("\"{host}/{}\"", plugin::SOURCE)).collect();
