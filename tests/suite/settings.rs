@@ -86,7 +86,9 @@ async fn files_from_a_helm_chart_are_checked() -> Result<()> {
         ("catalog/a.properties", "connector.name=hive\nhive.metastore=glue\ns3.aws-access-key=a", "uses AWS Glue"),
         ("rules.json", "{“catalogs”: []}", "typographic"),
     ] {
-        let (_folder, program) = with_folder(&[(name, text), ("groups.json", "{}")])?;
+        let first =
+            if name == "resource-groups.properties" { "resource-groups.configuration-manager=file\n" } else { "" };
+        let (_folder, program) = with_folder(&[(name, &format!("{first}{text}")), ("groups.json", "{}")])?;
         let preview = both.previewed(&program).await?;
         says(&preview, &[words])?;
         assert_eq!(preview.contains("SB1"), !words.is_empty(), "{preview}");
