@@ -9,7 +9,8 @@ use real_clients::missing::or_skip;
 use real_clients::node_packages::{ALLUXIO_ARCHIVE, mirror, published};
 use real_clients::{command, place};
 
-const LIMIT: Duration = Duration::from_secs(300);
+/// Slow tests add several gigabytes to the mirror.
+const LIMIT: Duration = Duration::from_secs(900);
 
 #[test]
 fn the_mirror_holds_every_package_with_its_checksum() -> Result<()> {
