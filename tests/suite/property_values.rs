@@ -317,3 +317,15 @@ fn formats_bounds_and_required_properties_are_checked() -> Result<()> {
         Ok(())
     })
 }
+
+#[test]
+fn only_coordinators_need_complete_resource_groups() -> Result<()> {
+    let (folder, on_coordinators) = with_files(&Program::default(), &[("resource-groups.properties", "# off")])?;
+    let on_workers = Program::default()
+        .with("presto.workerConfiguration", json!(folder.path()))
+        .with("stack.assetBucket", "analytics-data");
+    on_both(|client| {
+        expect(client, &on_coordinators, Warning("lacks resource-groups.configuration-manager"))?;
+        expect(client, &on_workers, Accepted)
+    })
+}

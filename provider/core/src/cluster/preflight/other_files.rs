@@ -1,5 +1,6 @@
 //! Checks a folder's `log.properties`, `node.properties` and files of plugins for mistakes that stop the engine.
 
+use starburst_schema::Role;
 use starburst_schema::codes::input::{SETTING_NOT_USABLE, WRONG_PROPERTY_VALUE};
 
 use super::server_config::{NODE_PROPERTIES, ServerConfig, Setting};
@@ -45,7 +46,9 @@ fn log_level(config: &ServerConfig, is_certain: bool) -> Option<Violation> {
 
 /// A warning, because not every role loads each file.
 fn unnamed_plugin(config: &ServerConfig) -> Option<Violation> {
-    let mut all = PLUGIN_FILES.iter().map(|(kind, key)| (format!("etc/{kind}.properties"), format!("{kind}.{key}")));
+    // Workers have no resource groups. Source: Trino, `WorkerModule`.
+    let loaded = PLUGIN_FILES.iter().filter(|(kind, _)| config.role != Role::Worker || *kind != "resource-groups");
+    let mut all = loaded.map(|(kind, key)| (format!("etc/{kind}.properties"), format!("{kind}.{key}")));
     let exists = |name: &str| config.files.iter().any(|file| file.name == name);
     let (file, name) = all.find(|(file, name)| exists(file) && !config.properties(file).contains_key(name))?;
     let message = Message::new(format!("`{file}` lacks {name}, so {} may not start", config.nodes()));
