@@ -1330,7 +1330,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q c809dddd80f17e7de9ffda05485d9da0d7d28e4f4553a47cffbf0cd9984dfe13 && exec bash node.sh boot
+        sha256sum node.sh | grep -q c2a0db669a79df1f1de637a3d881a9103dcadfc7ee1d7c46fc4df22b983b6517 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -4438,6 +4438,7 @@ Resources:
         from collections.abc import Callable
 
         from starburst_node import paths
+        from starburst_node.constants import READY_STATUS
         from starburst_node.decide import drain
         from starburst_node.facts import Slot
         from starburst_node.node import Cluster, Node, tolerated
@@ -4470,7 +4471,7 @@ Resources:
                 self._terms = drain.Terms()
                 self._lookup_at = 0.0
                 self._running = threading.Lock()
-                self._progress = self._reported = "ready"
+                self._progress = self._reported = READY_STATUS
                 self._misses = 0
                 self._finished = threading.Event()
                 self.is_forwarding = False
@@ -4527,7 +4528,7 @@ Resources:
                     proxy.route_new_queries(config.target(config.NEXT, has_proxy=status.serves_all_schemes))
                 elif config.NEXT in proxy.default_route():
                     proxy.route_new_queries(config.LOCAL)
-                    self._progress = "ready"
+                    self._progress = READY_STATUS
                 self.is_forwarding = is_ready
                 return is_ready
 
@@ -4600,7 +4601,7 @@ Resources:
 
         from starburst_node import catalog_files
         from starburst_node.blue_green import checks, comparison, stage
-        from starburst_node.constants import REMOVING_STATUS
+        from starburst_node.constants import READY_STATUS, REMOVING_STATUS
         from starburst_node.errors import NodeError
         from starburst_node.node import Cluster, Node
         from starburst_node.proxy import config
@@ -4647,7 +4648,7 @@ Resources:
                 if old and self._place.client_address in network.devices() and self._is_final(own):
                     self._remove(old)
                 if self._is_removing and not old:
-                    self._node.report("ready")
+                    self._node.report(READY_STATUS)
                     self._is_removing = False
                 return PollResult([group.name for group in old], current, POLL_SECONDS if old else 3600)
 
@@ -4668,7 +4669,7 @@ Resources:
                 if self._settings.has_live_catalogs and loaded.listed != secrets.read_list(self._aws, self._settings.catalogs):
                     return current
                 failure = redact(self._check(loaded))
-                self._node.report(failure or "ready")
+                self._node.report(failure or READY_STATUS)
                 return stage.FAILED + failure if failure else stage.PASSED
 
             def _check(self, loaded):
@@ -5539,7 +5540,7 @@ Resources:
         from starburst_node import paths, settings
         from starburst_node.boot import metastore, services, superset, trino
         from starburst_node.boot.preparation import Preparation
-        from starburst_node.constants import BOOT_FAILED_STATUS, CACHE_PORT, PROXY_FIRST_PORT
+        from starburst_node.constants import BOOT_FAILED_STATUS, CACHE_PORT, PROXY_FIRST_PORT, READY_STATUS
         from starburst_node.errors import NodeError, ServiceError
         from starburst_node.node import BOOTED_FILE, BOOTING, CLUSTER_FILE, Node, tolerated
         from starburst_node.render import agent, log_excerpt
@@ -5572,7 +5573,7 @@ Resources:
                     node.ask_for_replacement(RETRY_SECONDS)
                 return 1
             if not node.is_boot_canceled:
-                node.report("ready")
+                node.report(READY_STATUS)
                 node.signal_boot("SUCCESS")
             return 0
 
@@ -6888,6 +6889,8 @@ Resources:
 
         REMOVING_STATUS = "removing the old nodes"
 
+        READY_STATUS = "ready"
+
         DEGRADED_STATUS = "ready, but "
         BOOT_FAILED_STATUS = "boot failed"
 
@@ -7951,7 +7954,7 @@ Resources:
         from pathlib import Path
 
         from starburst_node import engines, paths
-        from starburst_node.constants import DEGRADED_STATUS, LOG_TAG_COUNT, LOG_TAG_PREFIX, STATUS_TAG
+        from starburst_node.constants import DEGRADED_STATUS, LOG_TAG_COUNT, LOG_TAG_PREFIX, READY_STATUS, STATUS_TAG
         from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, Slot
@@ -7965,7 +7968,6 @@ Resources:
 
         CONSOLE_LINES = 50
         BOOTING = "booting"
-        READY = "ready"
 
         UNREPORTED = "unreported"
         CANCELED = "boot-canceled"
@@ -7992,7 +7994,7 @@ Resources:
 
             step: str = "start"
 
-            status: str = READY
+            status: str = READY_STATUS
 
             @property
             def is_booted(self):
@@ -8019,7 +8021,7 @@ Resources:
 
                 if files.read(file := paths.RUN / f"{source}.problem") != problem:
                     files.write(file, problem, reader="root")
-                    if self.status == READY:
+                    if self.status == READY_STATUS:
                         self._show()
 
             def repeat_lost_report(self):
@@ -8032,7 +8034,7 @@ Resources:
 
             def _full_status(self):
                 problems = self.problems()
-                return redact(DEGRADED_STATUS + problems if problems and self.status == READY else self.status)
+                return redact(DEGRADED_STATUS + problems if problems and self.status == READY_STATUS else self.status)
 
             def _show(self):
                 status = self._full_status()
@@ -16567,9 +16569,9 @@ Resources:
         from collections.abc import Callable
         from dataclasses import replace
 
-        from starburst_node.constants import DEGRADED_STATUS
+        from starburst_node.constants import DEGRADED_STATUS, READY_STATUS
         from starburst_node.decide import availability
-        from starburst_node.node import BOOTING, READY, tolerated
+        from starburst_node.node import BOOTING, tolerated
         from starburst_node.system.aws import Aws, Group
         from starburst_node.system.trino import Trino
         from starburst_node.watch.duty import PollResult
@@ -16644,7 +16646,7 @@ Resources:
 
                 if self._is_tiered and status.startswith(DEGRADED_STATUS):
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
-                return status == READY
+                return status == READY_STATUS
         EOF
         cat >starburst_node/watch/cache.py <<'EOF'
 
@@ -17224,6 +17226,7 @@ Resources:
         from collections.abc import Callable, Mapping
 
         from starburst_node.alluxio_servers import server
+        from starburst_node.constants import READY_STATUS
         from starburst_node.decide import health
         from starburst_node.facts import Place
         from starburst_node.node import Node, tolerated
@@ -17297,7 +17300,7 @@ Resources:
                     self._node.ask_for_replacement()
                     self._has_reported = True
                 elif self._has_reported and not silent:
-                    self._node.report("ready")
+                    self._node.report(READY_STATUS)
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF

@@ -19,6 +19,8 @@ DRAIN_NOTICE_SECONDS = 20
 GENERATION_SUFFIX = "-generation-"
 # The status of a new coordinator once no query needs the old generation.
 REMOVING_STATUS = "removing the old nodes"
+# The status of a node that serves.
+READY_STATUS = "ready"
 # The status of a node that runs queries, but has the problem that follows.
 DEGRADED_STATUS = "ready, but "
 BOOT_FAILED_STATUS = "boot failed"

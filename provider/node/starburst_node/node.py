@@ -10,7 +10,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from starburst_node import engines, paths
-from starburst_node.constants import DEGRADED_STATUS, LOG_TAG_COUNT, LOG_TAG_PREFIX, STATUS_TAG
+from starburst_node.constants import DEGRADED_STATUS, LOG_TAG_COUNT, LOG_TAG_PREFIX, READY_STATUS, STATUS_TAG
 from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, Slot
@@ -24,7 +24,6 @@ from starburst_node.system.trino import Trino
 
 CONSOLE_LINES = 50
 BOOTING = "booting"
-READY = "ready"
 # This file exists while the status tag is outdated.
 UNREPORTED = "unreported"
 CANCELED = "boot-canceled"
@@ -51,7 +50,7 @@ class Node:
     # The current boot step, for error messages.
     step: str = "start"
     # The last status that this process reported.
-    status: str = READY
+    status: str = READY_STATUS
 
     @property
     def is_booted(self) -> bool:
@@ -78,7 +77,7 @@ class Node:
         """Adds a problem to the status `ready`, or removes it with "". The file outlives a restart of the watch."""
         if files.read(file := paths.RUN / f"{source}.problem") != problem:
             files.write(file, problem, reader="root")
-            if self.status == READY:
+            if self.status == READY_STATUS:
                 self._show()
 
     def repeat_lost_report(self) -> None:
@@ -91,7 +90,7 @@ class Node:
 
     def _full_status(self) -> str:
         problems = self.problems()
-        return redact(DEGRADED_STATUS + problems if problems and self.status == READY else self.status)
+        return redact(DEGRADED_STATUS + problems if problems and self.status == READY_STATUS else self.status)
 
     def _show(self) -> None:
         status = self._full_status()

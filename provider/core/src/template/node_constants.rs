@@ -25,6 +25,8 @@ pub const WARM_UP_SECONDS: u64 = integer("WARM_UP_SECONDS") as u64;
 pub const GENERATION_SUFFIX: &str = string("GENERATION_SUFFIX");
 /// The status of a new coordinator once no query needs the old generation.
 pub const REMOVING_STATUS: &str = string("REMOVING_STATUS");
+/// The status of a node that serves.
+pub const READY_STATUS: &str = string("READY_STATUS");
 /// The beginning of the status of a node that runs queries, but has a problem.
 pub const DEGRADED_STATUS: &str = string("DEGRADED_STATUS");
 /// The beginning of the status of a node whose boot failed.
@@ -125,6 +127,7 @@ mod tests {
     fn the_tags_and_digests_are_those_of_released_nodes() {
         let tags = [super::STATUS_TAG, super::CATALOGS_TAG, super::ACCESS_TAG];
         assert_eq!(tags, ["starburst:status", "starburst:catalogs", "starburst:access"]);
+        assert_eq!(super::READY_STATUS, "ready");
         assert_eq!((super::SHORT_DIGEST_LENGTH, super::UPLOAD_DIGEST_LENGTH), (8, 32));
     }
 }

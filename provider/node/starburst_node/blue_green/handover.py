@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable
 
 from starburst_node import paths
+from starburst_node.constants import READY_STATUS
 from starburst_node.decide import drain
 from starburst_node.facts import Slot
 from starburst_node.node import Cluster, Node, tolerated
@@ -39,7 +40,7 @@ class Handover:
         self._terms = drain.Terms()
         self._lookup_at = 0.0
         self._running = threading.Lock()
-        self._progress = self._reported = "ready"
+        self._progress = self._reported = READY_STATUS
         self._misses = 0
         self._finished = threading.Event()
         self.is_forwarding = False
@@ -96,7 +97,7 @@ class Handover:
             proxy.route_new_queries(config.target(config.NEXT, has_proxy=status.serves_all_schemes))
         elif config.NEXT in proxy.default_route():
             proxy.route_new_queries(config.LOCAL)
-            self._progress = "ready"
+            self._progress = READY_STATUS
         self.is_forwarding = is_ready
         return is_ready
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from starburst_node import catalog_files
 from starburst_node.blue_green import checks, comparison, stage
-from starburst_node.constants import REMOVING_STATUS
+from starburst_node.constants import READY_STATUS, REMOVING_STATUS
 from starburst_node.errors import NodeError
 from starburst_node.node import Cluster, Node
 from starburst_node.proxy import config
@@ -55,7 +55,7 @@ class Takeover:
         if old and self._place.client_address in network.devices() and self._is_final(own):
             self._remove(old)
         if self._is_removing and not old:
-            self._node.report("ready")
+            self._node.report(READY_STATUS)
             self._is_removing = False
         return PollResult([group.name for group in old], current, POLL_SECONDS if old else 3600)
 
@@ -76,7 +76,7 @@ class Takeover:
         if self._settings.has_live_catalogs and loaded.listed != secrets.read_list(self._aws, self._settings.catalogs):
             return current
         failure = redact(self._check(loaded))
-        self._node.report(failure or "ready")
+        self._node.report(failure or READY_STATUS)
         return stage.FAILED + failure if failure else stage.PASSED
 
     def _check(self, loaded: catalog_files.Loaded) -> str:

@@ -6,7 +6,7 @@ import time
 from starburst_node import paths, settings
 from starburst_node.boot import metastore, services, superset, trino
 from starburst_node.boot.preparation import Preparation
-from starburst_node.constants import BOOT_FAILED_STATUS, CACHE_PORT, PROXY_FIRST_PORT
+from starburst_node.constants import BOOT_FAILED_STATUS, CACHE_PORT, PROXY_FIRST_PORT, READY_STATUS
 from starburst_node.errors import NodeError, ServiceError
 from starburst_node.node import BOOTED_FILE, BOOTING, CLUSTER_FILE, Node, tolerated
 from starburst_node.render import agent, log_excerpt
@@ -39,7 +39,7 @@ def run(node: Node, text: str) -> int:
             node.ask_for_replacement(RETRY_SECONDS)
         return 1
     if not node.is_boot_canceled:
-        node.report("ready")
+        node.report(READY_STATUS)
         node.signal_boot("SUCCESS")
     return 0
 

@@ -9,9 +9,9 @@ import time
 from collections.abc import Callable
 from dataclasses import replace
 
-from starburst_node.constants import DEGRADED_STATUS
+from starburst_node.constants import DEGRADED_STATUS, READY_STATUS
 from starburst_node.decide import availability
-from starburst_node.node import BOOTING, READY, tolerated
+from starburst_node.node import BOOTING, tolerated
 from starburst_node.system.aws import Aws, Group
 from starburst_node.system.trino import Trino
 from starburst_node.watch.duty import PollResult
@@ -86,4 +86,4 @@ class Counter:
         """With two tiers, queries run without Alluxio."""
         if self._is_tiered and status.startswith(DEGRADED_STATUS):
             return all("alluxio" in problem.lower() for problem in status.split("; "))
-        return status == READY
+        return status == READY_STATUS

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Mapping
 
 from starburst_node.alluxio_servers import server
+from starburst_node.constants import READY_STATUS
 from starburst_node.decide import health
 from starburst_node.facts import Place
 from starburst_node.node import Node, tolerated
@@ -79,6 +80,6 @@ class Health:
             self._node.ask_for_replacement()
             self._has_reported = True
         elif self._has_reported and not silent:
-            self._node.report("ready")
+            self._node.report(READY_STATUS)
             self._has_reported = False
         return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)

@@ -5,7 +5,7 @@ use crate::cluster::api::Prior;
 use crate::cluster::plan::rolls;
 use crate::failure::Message;
 use crate::ports::{CallResult, Ports, Progress};
-use crate::template::{BOOT_FAILED_STATUS, DEGRADED_STATUS, STATUS_TAG};
+use crate::template::{BOOT_FAILED_STATUS, DEGRADED_STATUS, READY_STATUS, STATUS_TAG};
 use crate::time::{Millis, Timestamp};
 
 /// Each poll makes two calls.
@@ -16,7 +16,7 @@ pub async fn wait(ports: Ports<'_>, prior: &Prior, group: &str, deadline: Timest
     let until = deadline.min(ports.clock.now() + rolls::boot_timeout(&prior.inputs));
     let why = loop {
         match statuses(ports, group).await {
-            Ok(all) if all.iter().any(|one| one == "ready" || one.starts_with(DEGRADED_STATUS)) => return,
+            Ok(all) if all.iter().any(|one| one == READY_STATUS || one.starts_with(DEGRADED_STATUS)) => return,
             Ok(all) if all.iter().any(|one| one.starts_with(BOOT_FAILED_STATUS)) => break "failed to boot".to_owned(),
             Err(error) if !error.kind.is_transient() => break format!("was not checked ({})", error.message),
             _ if ports.clock.now() >= until => break "is not ready".to_owned(),

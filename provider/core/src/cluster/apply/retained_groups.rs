@@ -17,7 +17,7 @@ use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallError, CallResult, Group, Ports, Progress, Stack, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
-use crate::template::{COORDINATORS, Feature, REMOVING_STATUS, STATUS_TAG};
+use crate::template::{COORDINATORS, Feature, READY_STATUS, REMOVING_STATUS, STATUS_TAG};
 use crate::time::{Millis, Timestamp};
 
 /// Each poll makes two calls.
@@ -226,7 +226,7 @@ impl<'a> Removal<'a> {
                 self.older = Older::Unused;
             }
             let kind = match text.as_str() {
-                "ready" => continue,
+                READY_STATUS => continue,
                 text if text.starts_with("draining") => Progress::Status,
                 text if text.starts_with("not drained") => Progress::Warning,
                 _ => Progress::Info,

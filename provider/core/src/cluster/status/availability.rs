@@ -11,7 +11,7 @@ use crate::cluster::plan::rolls;
 use crate::cluster::workers::owner::{Owner, scales_to_zero};
 use crate::ports::{Group, GroupInstance, Instance, Ports, Stack};
 use crate::stack::status::StackStatus;
-use crate::template::{BOOT_FAILED_STATUS, DEGRADED_STATUS, REMOVING_STATUS, STATUS_TAG};
+use crate::template::{BOOT_FAILED_STATUS, DEGRADED_STATUS, READY_STATUS, REMOVING_STATUS, STATUS_TAG};
 use crate::time::Millis;
 
 /// Auto Scaling's tag with the group of an instance. EC2 lists a terminated instance for about an hour.
@@ -119,7 +119,8 @@ impl Cluster<'_> {
 
     /// Only the bundled template's nodes report their status.
     fn is_ready(&self, member: &GroupInstance) -> bool {
-        let serves = |status: &str| ["ready", REMOVING_STATUS].contains(&status) || status.starts_with(DEGRADED_STATUS);
+        let serves =
+            |status: &str| [READY_STATUS, REMOVING_STATUS].contains(&status) || status.starts_with(DEGRADED_STATUS);
         let has_reports = self.inputs.is_some() && self.nodes.instances.is_ok();
         member.lifecycle_state == "InService"
             && member.health == "Healthy"
@@ -166,7 +167,7 @@ impl Cluster<'_> {
             Some(status) if status.starts_with(BOOT_FAILED_STATUS) => Some(status.to_owned()),
             _ if member.health != "Healthy" => Some("unhealthy".to_owned()),
             _ if state != "InService" && !state.starts_with("Pending") => Some(format!("in the state {state}")),
-            Some(status) if status == "ready" || BOOTING.contains(&status) => {
+            Some(status) if status == READY_STATUS || BOOTING.contains(&status) => {
                 is_late.then(|| "not ready within the boot timeout".to_owned())
             }
             Some(status) => Some(status.to_owned()),

@@ -143,7 +143,7 @@ impl Scaled {
         let mut widened = if self.owner == Owner::Operators {
             // The update sends the current size.
             now
-        } else if self.is_replaced {
+        } else if self.needs_old_worker() {
             // The old group loses its scaling policy before its last query, which would then wait in vain for a worker.
             Sizes { min: now.min.max(1), desired: now.desired.max(1), max: now.max.max(1) }
         } else {

@@ -12,7 +12,7 @@ use super::timers::Reason;
 use super::{Machine, Phase};
 use crate::failure::Message;
 use crate::ports::{CallError, CallErrorKind, CallResult, Group, GroupInstance, InstanceTags, Progress, StackEvent};
-use crate::template::DEGRADED_STATUS;
+use crate::template::{DEGRADED_STATUS, READY_STATUS};
 use crate::time::{Millis, Timestamp};
 
 /// Delay between the start of a group's change and the first poll of its nodes.
@@ -140,7 +140,7 @@ impl Watched {
         let progress = if self.leaving.iter().any(|other| other == id) {
             format!("{} of {} old {nodes} done", count(&self.leaving, &[DRAINED, GONE]), of.max(self.leaving.len()))
         } else if self.arriving.iter().any(|other| other == id) {
-            let ready = count(&self.arriving, &[READY]).min(self.total_arriving());
+            let ready = count(&self.arriving, &[READY_STATUS]).min(self.total_arriving());
             match (self.is_only_growing(), self.replaces) {
                 // No event has the size of a new group, so it is unknown until the first poll.
                 (true, true) => format!("{ready} of the new {nodes} ready"),
@@ -160,7 +160,7 @@ impl Watched {
     /// Returns whether a node's tag is worth reading.
     fn is_open(&self, node: &GroupInstance) -> bool {
         is_leaving(node)
-            || self.arriving.contains(&node.id) && self.reported.get(&node.id).is_none_or(|words| words != READY)
+            || self.arriving.contains(&node.id) && self.reported.get(&node.id).is_none_or(|words| words != READY_STATUS)
     }
 
     /// Records the reason of a group's event and returns the resulting progress lines.
@@ -170,7 +170,7 @@ impl Watched {
             if self.is_only_growing() && self.added > 0 {
                 // Count the replaced nodes separately, so that a total that was shown does not change.
                 let added =
-                    self.arriving.extract_if(.., |id| self.reported.get(id).is_some_and(|words| words == READY));
+                    self.arriving.extract_if(.., |id| self.reported.get(id).is_some_and(|words| words == READY_STATUS));
                 self.staying.extend(added);
                 self.added = 0;
             }
@@ -182,14 +182,14 @@ impl Watched {
         for id in ids_after(reason, SUCCEEDED) {
             if !self.staying.contains(id) && !self.to_remove.contains(id) {
                 add(&mut self.arriving, id);
-                lines.extend(self.line(id, READY, 0));
+                lines.extend(self.line(id, READY_STATUS, 0));
             }
         }
         for id in ids_after(reason, TERMINATED) {
             self.staying.remove(id);
             self.to_remove.insert(id.to_owned());
             add(&mut self.leaving, id);
-            if self.reported.get(id).is_none_or(|words| words == READY) {
+            if self.reported.get(id).is_none_or(|words| words == READY_STATUS) {
                 let of = self.total_leaving(None);
                 lines.extend(self.line(id, LEAVING, of));
             }
@@ -224,13 +224,13 @@ impl Watched {
             let words = match (is_leaving(node), tag) {
                 (true, Some(tag)) if is_shutdown_status(&tag) => tag,
                 (true, _) => LEAVING.to_owned(),
-                (false, Some(tag)) if tag.starts_with(DEGRADED_STATUS) => READY.to_owned(),
+                (false, Some(tag)) if tag.starts_with(DEGRADED_STATUS) => READY_STATUS.to_owned(),
                 (false, Some(tag)) => tag,
                 (false, None) if node.lifecycle_state.starts_with("Pending") => LAUNCHING.to_owned(),
                 (false, None) if tags.is_none() => "in service".to_owned(),
                 (false, None) => BOOTING.to_owned(),
             };
-            if first && words == READY {
+            if first && words == READY_STATUS {
                 self.reported.insert(node.id.clone(), words);
             } else if open {
                 lines.extend(self.line(&node.id, &words, of));
@@ -257,8 +257,6 @@ const REPLACING: &str = "Requested update requires the creation of a new physica
 const CREATED: &str = "Resource creation Initiated";
 /// Prefix of the event reason for a node that failed to boot.
 const FAILED: &str = "Received FAILURE signal with UniqueId ";
-/// The status that the node program sets once the node is serving.
-const READY: &str = "ready";
 const BOOTING: &str = "booting";
 const DRAINED: &str = "drained";
 const LAUNCHING: &str = "launching";
@@ -331,7 +329,7 @@ impl Machine {
             self.nodes.failed.extend(failed);
             let changes = is_changing(event);
             for id in ids_after(&event.reason, SUCCEEDED).into_iter().filter(|_| !changes) {
-                self.report(Progress::Status(Message::new(format!("{label}: {id}: {READY}"))));
+                self.report(Progress::Status(Message::new(format!("{label}: {id}: {READY_STATUS}"))));
             }
             if !changes && !self.nodes.groups.contains_key(&event.physical_id) {
                 continue;
