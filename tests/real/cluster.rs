@@ -11,8 +11,8 @@ use super::{Options, Program, RealWorld, Wait, query};
 use real_clients::pulumi::{DESTROY, UP};
 use real_clients::{Line, PulumiProject, Run, plugin};
 
-/// Timeout for one client command.
-const LIMIT: Duration = Duration::from_secs(20 * 60);
+/// Timeout for one client command. On slow cores, four workers with default JVM settings take 22 minutes to replace.
+const LIMIT: Duration = Duration::from_secs(45 * 60);
 /// A query that every worker takes part in.
 const COUNT: &str = "SELECT count(*) FROM tpch.tiny.orders";
 /// Timeout for one query.
