@@ -4,7 +4,6 @@
 mod coordinator;
 
 use std::net::{TcpListener, TcpStream};
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,7 +12,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, anyhow, ensure};
 use fake_aws::{self as fake, seed};
 use real_clients::python::Environment;
-use real_clients::{Run, Running, command, or_skip, plugin};
+use real_clients::{Run, Running, command, or_skip, place, plugin};
 use serde_json::json;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
@@ -27,7 +26,7 @@ const CLOSED: &str = "http://127.0.0.1:1";
 pub fn command(folder: &Path, endpoint: &str, arguments: &[&str]) -> Result<Command> {
     let backend = folder.join("session-manager-plugin");
     std::fs::write(&backend, include_str!("connect/session_manager_plugin.py"))?;
-    std::fs::set_permissions(&backend, std::fs::Permissions::from_mode(0o755))?;
+    place::make_executable(&backend)?;
     let mut command = Command::new(plugin::pulumi()?);
     command.arg("connect").args(arguments).args(["--region", "us-east-1", "--user", "ada"]);
     command::use_endpoint(&mut command, endpoint);

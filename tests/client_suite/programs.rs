@@ -230,7 +230,7 @@ fn one_process() -> Result<()> {
     let script =
         format!("#!/bin/sh\necho started >>'{}'\nexec '{}' \"$@\"\n", starts.display(), plugin::pulumi()?.display());
     fs::write(&plugin, script)?;
-    fs::set_permissions(&plugin, std::os::unix::fs::PermissionsExt::from_mode(0o755))?;
+    place::make_executable(&plugin)?;
     let options = Options::new(Program::Yaml(ten()));
     let project =
         PulumiProject::with(Options { plugin: Some(folder.path().to_path_buf()), env: backend.env(), ..options })?;

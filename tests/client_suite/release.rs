@@ -177,7 +177,7 @@ fn mirror(home: &Path, unpacked: bool) -> Result<PathBuf> {
             command::run(&mut unzip, LIMIT)?.success()?;
             let program = place.join(format!("terraform-provider-starburst_v{VERSION}"));
             // Unlike `unzip`, Python's `zipfile` drops file modes.
-            fs::set_permissions(&program, std::os::unix::fs::PermissionsExt::from_mode(0o755))?;
+            place::make_executable(&program)?;
         } else {
             fs::create_dir_all(&place)?;
             fs::copy(files()?.join(&zip), place.join(&zip))?;

@@ -1,7 +1,6 @@
 //! Downloads Debian packages and unpacks them into a folder without installing them.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
@@ -87,7 +86,7 @@ fn write_command(folder: &Path, program: &str) -> Result<()> {
     );
     let file = folder.join("commands").join(program.rsplit('/').next().unwrap_or(program));
     fs::write(&file, script)?;
-    Ok(fs::set_permissions(file, fs::Permissions::from_mode(0o755))?)
+    place::make_executable(&file)
 }
 
 fn require_apt(name: &str) -> Result<()> {

@@ -1,7 +1,6 @@
 //! The plugin under test, built once for a test process.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -96,7 +95,7 @@ pub fn launcher(folder: &Path) -> Result<PathBuf> {
     link(&pulumi()?, &executable)?;
     let quoted = executable.display().to_string().replace('\'', r"'\''");
     fs::write(&script, format!("#!/bin/sh\nexec '{quoted}' \"$@\"\n")).context("writing the plugin's launcher")?;
-    fs::set_permissions(&script, fs::Permissions::from_mode(0o755))?;
+    place::make_executable(&script)?;
     Ok(script)
 }
 

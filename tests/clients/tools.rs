@@ -325,12 +325,11 @@ pub fn compile_flags() -> Vec<String> {
 }
 
 fn copy_python_exec(module: &Path, into: &Path) -> Result<()> {
-    use std::os::unix::fs::PermissionsExt;
     let listed = run(go(module)?.args(["list", "-m", "-f", "{{.Dir}}", SDK]), Duration::from_secs(120))?.success()?;
     let from = Path::new(listed.stdout.trim()).join("python/cmd").join(PYTHON_EXEC);
     let to = into.join(PYTHON_EXEC);
     fs::copy(&from, &to).with_context(|| format!("copying {}", from.display()))?;
-    fs::set_permissions(&to, fs::Permissions::from_mode(0o755)).with_context(|| format!("marking {}", to.display()))
+    place::make_executable(&to)
 }
 
 fn pinned_version(go_mod: &str, path: &str) -> Option<String> {

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::fs;
-use std::os::unix::fs::{PermissionsExt as _, symlink};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -30,7 +30,7 @@ pub fn install(folder: &Path, web_ui: &str) -> Result<()> {
     // `connect --ui` starts the browser without a terminal. Process 1 is the sandbox.
     let browser = format!("#!/bin/sh\necho 'Outside the sandbox, open {web_ui}' >>/proc/1/fd/2\n");
     fs::write(folder.join("browser"), browser)?;
-    fs::set_permissions(folder.join("browser"), fs::Permissions::from_mode(0o755))?;
+    place::make_executable(&folder.join("browser"))?;
     symlink(plugin::pulumi()?, for_pulumi.join(plugin::PULUMI_PLUGIN))?;
     tools::install_yaml_host(&folder.join("home"))?;
     let mirror = folder.join("providers");

@@ -5,7 +5,6 @@ mod crowd;
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Command, Output};
 
@@ -75,7 +74,7 @@ fn user_data(home: &str, start: &str) -> Result<String> {
 fn program(folder: &Path, name: &str, body: &str) -> Result<()> {
     let file = folder.join(name);
     fs::write(&file, format!("#!/bin/bash\n{body}\n"))?;
-    Ok(fs::set_permissions(&file, fs::Permissions::from_mode(0o755))?)
+    place::make_executable(&file)
 }
 
 /// Returns the metadata of each resource of a template that has some, with its parameters filled in.

@@ -2,7 +2,6 @@
 //! Windows plugins are not run.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -66,7 +65,7 @@ fn under_qemu() -> Result<()> {
     // The plugin chooses its protocol by the name under which it was started.
     let script = scripts.path().join(PULUMI_PLUGIN);
     fs::write(&script, format!("#!/bin/sh\nexec '{}' -0 \"$0\" '{}' \"$@\"\n", qemu.display(), plugin.display()))?;
-    fs::set_permissions(&script, fs::Permissions::from_mode(0o755))?;
+    place::make_executable(&script)?;
 
     let backend = Backend::start(Aws::Model, 1.0)?;
     previews_a_cluster(&PulumiProject::new(Program::yaml_example(), scripts.path(), &backend.env())?, &backend)?;
