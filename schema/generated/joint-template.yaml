@@ -1330,12 +1330,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q c2a0db669a79df1f1de637a3d881a9103dcadfc7ee1d7c46fc4df22b983b6517 && exec bash node.sh boot
+        sha256sum node.sh | grep -q a345b04c9a99ba15394e7fcefd620117a5e6cff0b47a90c2d6da5586a0081450 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
-        [ "$plain" ] || start PackedNodeScript6{A..F} || plain=1
-        [ "$plain" ] && ! start NodeScript6{A..V} && plain=
+        [ "$plain" ] || start PackedNodeScript6{A..E} || plain=1
+        [ "$plain" ] && ! start NodeScript6{A..U} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -12582,10 +12582,10 @@ Resources:
         import java.io.IOException;
         import java.io.InputStream;
 
-        /**
-         * The body of a response from Alluxio. If Alluxio fails in the middle of a file, it sends its error as if it were data,
-         * and then closes the connection. So bytes are passed on only once more have followed, or the body is complete.
-         */
+
+
+
+
         final class AlluxioBody extends InputStream {
             private static final int HELD_BACK = 8192;
             private final InputStream body;
@@ -12634,7 +12634,7 @@ Resources:
                     isComplete = count < 0;
                     end += Math.max(count, 0);
                 } catch (IOException error) {
-                    // Trino reopens a file only once, so that request must go to S3.
+
                     PreloadedFolders.pause();
                     throw error;
                 }
@@ -12657,7 +12657,7 @@ Resources:
         import software.amazon.awssdk.services.s3.S3Client;
         import software.amazon.awssdk.services.s3.model.*;
 
-        /** An interceptor for version 2 of the AWS SDK. It completes Alluxio's listings: see {@link RootMount}. */
+
         public class AlluxioListings implements ExecutionInterceptor {
             private static S3Client client;
 
@@ -12677,7 +12677,7 @@ Resources:
                 var list = (ListObjectsV2Request) context.request();
                 var listing = (ListObjectsV2Response) context.response();
                 RootMount.rejectTruncated(Boolean.TRUE.equals(listing.isTruncated()), list.prefix());
-                // The original has the credentials for Alluxio.
+
                 var request = ListObjectsV2Request.builder().bucket(list.bucket()).prefix(list.prefix())
                         .delimiter(list.delimiter()).startAfter(list.startAfter()).build();
                 var entries = RootMount.complete(
@@ -12721,7 +12721,7 @@ Resources:
                         var keys = AwsBasicCredentials.create(accessKey, System.getenv("S3_SECRET"));
                         builder.credentialsProvider(StaticCredentialsProvider.create(keys));
                     }
-                    // Trino's own choice. Trino 483 also has the SDK's default client, but not all of its libraries.
+
                     client = builder.httpClientBuilder(ApacheHttpClient.builder()).build();
                 }
                 return client;
@@ -12743,7 +12743,7 @@ Resources:
         import java.util.List;
         import java.util.Map;
 
-        /** A request handler for version 1 of the AWS SDK. It completes Alluxio's listings: see {@link RootMount}. */
+
         public class AlluxioListingsV1 extends RequestHandler2 {
             private static AmazonS3 client;
 
@@ -12779,7 +12779,7 @@ Resources:
                 return request.withDelimiter(delimiter).withStartAfter(startAfter);
             }
 
-            // A handler can change a response only in place.
+
             private static void complete(ListObjectsV2Request request, List<S3ObjectSummary> files, List<String> folders) {
                 var parameters = Arrays.asList(request.getPrefix(), request.getDelimiter(), request.getStartAfter());
                 var entries = RootMount.complete(parameters, entries(files, folders), () -> listS3(request));
@@ -12815,7 +12815,7 @@ Resources:
             private static synchronized AmazonS3 s3() {
                 if (client == null) {
                     var settings = RootMount.SETTINGS;
-                    // As for the engine's own client, the SDK derives the region of a custom endpoint.
+
                     String region = settings.getString("endpoint").isEmpty() ? settings.getString("region") : null;
                     var endpoint = new EndpointConfiguration(settings.getString("v1-endpoint"), region);
                     var builder = AmazonS3ClientBuilder.standard().enablePathStyleAccess().withEndpointConfiguration(endpoint);
@@ -12840,12 +12840,12 @@ Resources:
         import software.amazon.awssdk.services.s3.model.GetObjectRequest;
         import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
-        /**
-         * An interceptor for version 2 of the AWS SDK. It sends the first attempt to read a preloaded file to Alluxio. Retries
-         * and all other requests go to S3. It also guards the bodies that a security mapping requests from Alluxio.
-         */
+
+
+
+
         public class AlluxioReads implements ExecutionInterceptor {
-            // The SDK's retry quota pays for 100 retries at once. If more reads failed together, queries would fail.
+
             private static final Semaphore OPEN_ATTEMPTS = new Semaphore(64);
             private static final ExecutionAttribute<Read> READ = new ExecutionAttribute<>("AlluxioRead");
 
@@ -12915,7 +12915,7 @@ Resources:
                     return Optional.of(request.toBuilder().protocol("http").host("127.0.0.1").port(PreloadedFolders.PORT)
                             .encodedPath("/api/v1/s3/" + get.bucket() + "/" + SdkHttpUtils.urlEncodeIgnoreSlashes(get.key()))
                             .clearQueryParameters()
-                            // Alluxio takes only the user's name from this header.
+
                             .putHeader("Authorization", "AWS4-HMAC-SHA256 Credential=presto/")
                             .build());
                 }
@@ -12955,10 +12955,10 @@ Resources:
         import java.io.UncheckedIOException;
         import java.net.URI;
 
-        /**
-         * A request handler for version 1 of the AWS SDK. It sends reads of preloaded files, and all requests for the locations
-         * in s3.json, to Alluxio's S3 proxy.
-         */
+
+
+
+
         public class AlluxioRoutes extends RequestHandler2 {
             static final HandlerContextKey<Boolean> IS_DIRECT = new HandlerContextKey<>("AlluxioBypassed");
             private static final File MAPPING = new File(System.getProperty("starburst.mapping", "/opt/starburst/presto/etc/s3.json"));
@@ -12967,7 +12967,7 @@ Resources:
             private static JsonNode mappings;
             private static long readAt;
 
-            // The SDK chooses the credentials after this call, and the endpoint before the next one.
+
             @Override
             public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
                 boolean isForS3 = request.getClass().getName().startsWith("com.amazonaws.services.s3.");
@@ -12975,7 +12975,7 @@ Resources:
                     return request;
                 }
                 if (request instanceof GetObjectRequest && PreloadedFolders.contain(bucket(request), key(request))) {
-                    // The engine may retry with the same request, which must then go to S3.
+
                     var copy = request.clone();
                     copy.addHandlerContext(IS_PRELOADED, true);
                     route(copy, "http://127.0.0.1:" + PreloadedFolders.PORT + "/api/v1/s3", "presto", "presto");
@@ -13010,7 +13010,7 @@ Resources:
                 request.setEndpoint(endpoint);
             }
 
-            // The SDK's retries would return to Alluxio, and the engine would believe its 403 or 404. It retries other errors.
+
             @Override
             public void afterAttempt(HandlerAfterAttemptContext attempt) {
                 if (attempt.getException() != null && attempt.getRequest().getOriginalRequest().getHandlerContext(IS_PRELOADED) != null) {
@@ -13059,7 +13059,7 @@ Resources:
                 return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : isListing(request) ? "Prefix" : "Key");
             }
 
-            // The request classes have no common interface.
+
             private static String get(Object request, String property) {
                 try {
                     Object value = request.getClass().getMethod("get" + property).invoke(request);
@@ -13079,10 +13079,10 @@ Resources:
         import com.amazonaws.services.s3.model.PutObjectRequest;
         import java.util.ResourceBundle;
 
-        /**
-         * A request handler for Alluxio's own S3 client. Alluxio 2.9.4 requests no encryption for folder markers and empty files,
-         * and knows no KMS keys.
-         */
+
+
+
+
         public class AlluxioWrites extends RequestHandler2 {
             private static final String HEADER = "x-amz-server-side-encryption";
             private static final String ENCRYPTION = ResourceBundle.getBundle("starburst-encryption").getString("sse");
@@ -13094,7 +13094,7 @@ Resources:
                     if (ENCRYPTION.equals("AES256")) {
                         request.addHeader(HEADER, ENCRYPTION);
                     } else if (call instanceof PutObjectRequest put && put.getKey().endsWith("/")) {
-                        // Mounts and the S3 proxy do not work without their folder markers.
+
                         request.addHeader(HEADER, "aws:kms");
                         request.addHeader(HEADER + "-aws-kms-key-id", ENCRYPTION);
                     } else {
@@ -13109,7 +13109,7 @@ Resources:
         import io.trino.plugin.base.util.JsonUtils;
         import java.nio.file.Path;
 
-        /** Prints why Trino refuses a file of access rules, or nothing. */
+
         public class CheckRules {
             public static void main(String[] arguments) {
                 try {
@@ -13131,7 +13131,7 @@ Resources:
         import software.amazon.awssdk.core.interceptor.*;
         import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
-        /** An interceptor for Trino's exchange, which requests no encryption for the empty file that commits a task's output. */
+
         public class ExchangeMarkers implements ExecutionInterceptor {
             private static final String ENCRYPTION = ResourceBundle.getBundle("starburst-encryption").getString("sse");
 
@@ -13156,11 +13156,11 @@ Resources:
         import java.io.FileOutputStream;
         import java.util.zip.GZIPOutputStream;
 
-        /** Writes a backup of an Alluxio without files. The arguments are the backup's path and the first container ID. */
+
         public class FirstBackup {
             public static void main(String[] arguments) throws Exception {
                 var ids = BlockContainerIdGeneratorEntry.newBuilder().setNextContainerId(Long.parseLong(arguments[1]));
-                // The root must have the ID 0, which Alluxio would no longer give it.
+
                 String owner = SecurityUtils.getOwner(ServerUserState.global());
                 var root = MutableInodeDirectory.create(0, -1, "", CreateDirectoryContext.defaults().setOwner(owner));
                 root.setPersistenceState(PersistenceState.PERSISTED);
@@ -13191,11 +13191,11 @@ Resources:
         import org.apache.iceberg.exceptions.CommitFailedException;
         import org.apache.iceberg.exceptions.CommitStateUnknownException;
 
-        /**
-         * A request handler for version 1 of the AWS SDK. It lets AWS Glue update an Iceberg table only if the table is
-         * unchanged since the thread read it. After a CommitFailedException, Iceberg commits again or deletes the commit's
-         * files, so that exception is only for a commit that Glue cannot have stored.
-         */
+
+
+
+
+
         public class GlueCommits extends RequestHandler2 {
             private static final String LOCATION = "metadata_location";
             private static final ThreadLocal<Table> LAST_READ = new ThreadLocal<>();
@@ -13218,7 +13218,7 @@ Resources:
                 var update = (UpdateTableRequest) request;
                 String name = update.getTableInput().getName();
                 Map<String, String> written = update.getTableInput().getParameters();
-                // Views have `table_type` too.
+
                 if (written == null || !written.containsKey(LOCATION)) {
                     return request;
                 }
@@ -13226,19 +13226,19 @@ Resources:
                 boolean isRead = read != null && read.getName().equals(name) && read.getParameters() != null;
                 String base = isRead ? read.getParameters().get(LOCATION) : null;
                 if (written.get(LOCATION).equals(base)) {
-                    // An update of the statistics, which always reads the table first.
+
                     update.addHandlerContext(IS_REDUNDANT, written.equals(read.getParameters()));
                 } else if (base != null && base.equals(written.get("previous_" + LOCATION))) {
                     update.addHandlerContext(IS_COMMIT, true);
                 } else {
-                    // If the table came from the engine's cache, this failure also evicts it.
+
                     throw new CommitFailedException("The table %s may have changed in AWS Glue", name);
                 }
                 return update.withVersionId(read.getVersionId());
             }
 
-            // PrestoDB 0.287 writes the same statistics again after a commit, and a conflict there would fail a statement that
-            // has succeeded. A handler cannot skip a request, so this one becomes a read.
+
+
             @Override
             public void beforeRequest(Request<?> request) {
                 if (Boolean.TRUE.equals(request.getHandlerContext(IS_REDUNDANT))) {
@@ -13262,7 +13262,7 @@ Resources:
 
             @Override
             public void afterError(Request<?> request, Response<?> response, Exception error) {
-                // The SDK's retry may have conflicted with its own first attempt.
+
                 if (request.getHandlerContext(MAY_BE_STORED) != null) {
                     throw new CommitStateUnknownException(error);
                 }
@@ -13288,12 +13288,12 @@ Resources:
         import software.amazon.awssdk.identity.spi.*;
         import software.amazon.awssdk.services.s3.model.*;
 
-        /**
-         * An interceptor for version 2 of the AWS SDK, on coordinators. Trino caches the content of Iceberg's metadata files,
-         * but asks S3 for their lengths in every query. This class repeats S3's answer to the same credentials.
-         */
+
+
+
+
         public class IcebergLengths implements ExecutionInterceptor {
-            // Each commit writes files with new names.
+
             private static final Pattern IMMUTABLE =
                     Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}(\\.gz)?\\.(metadata\\.json|avro)$");
             private static final Duration LIFETIME = Duration.ofMinutes(10);
@@ -13315,7 +13315,7 @@ Resources:
                 }
             }
 
-            // A catalog's HTTP proxy may refuse the loopback address.
+
             @Override
             public SdkHttpResponse modifyHttpResponse(Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
                 var head = attributes.getAttribute(HEAD);
@@ -13331,12 +13331,12 @@ Resources:
                 return head == null ? context.response() : head.complete((HeadObjectResponse) context.response());
             }
 
-            /** An interceptor cannot skip the HTTP exchange. So it goes to this server, which answers 200 to everything. */
+
             private static synchronized int localPort() throws IOException {
                 if (server == null) {
                     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
                     server.createContext("/", exchange -> {
-                        // An idle connection would take a place in the client's pool.
+
                         exchange.getResponseHeaders().set("Connection", "close");
                         exchange.sendResponseHeaders(200, -1);
                         exchange.close();
@@ -13347,9 +13347,9 @@ Resources:
             }
 
             private static final class Head implements Redirect.Call {
-                // Null for a catalog with an application ID of its own.
+
                 private String key;
-                // Null if this attempt goes to S3.
+
                 private Answer answer;
 
                 @Override
@@ -13402,7 +13402,7 @@ Resources:
         import java.nio.file.Path;
         import java.util.List;
 
-        /** Decides whether a read tries Alluxio first. The node program lists the loaded folders in a file. */
+
         final class PreloadedFolders {
             static final int PORT = Integer.getInteger("starburst.alluxio-port", 39999);
             private static final Path FILE =
@@ -13426,7 +13426,7 @@ Resources:
                 return now - pausedUntil >= 0 && folders.stream().anyMatch(("s3://" + bucket + "/" + key)::startsWith);
             }
 
-            /** After a failure, all reads go to S3 for a while. */
+
             static synchronized void pause() {
                 pausedUntil = System.nanoTime() + PAUSE;
             }
@@ -13442,17 +13442,17 @@ Resources:
         import software.amazon.awssdk.http.auth.spi.signer.*;
         import software.amazon.awssdk.identity.spi.*;
 
-        /** Sends single attempts of a call to another server than S3. Only a signer can change a request for one attempt. */
+
         record Redirect<T extends Identity>(AuthScheme<T> scheme, Call call) implements AuthScheme<T>, HttpSigner<T> {
-            // Catalogs that may use Alluxio have this s3.application-id.
+
             static final String PRELOAD = "starburst-preload";
 
             interface Call {
-                /** Returns the request to the other server, or nothing if this attempt goes to S3. */
+
                 Optional<SdkHttpRequest> beginAttempt(SdkHttpRequest request, Identity identity);
             }
 
-            /** For `beforeExecution`, because older SDKs choose the signer right afterwards. */
+
             static void install(ExecutionAttributes attributes, Call call) {
                 attributes.getOptionalAttribute(SdkInternalExecutionAttribute.AUTH_SCHEMES).ifPresent(schemes -> {
                     var wrapped = new HashMap<>(schemes);
@@ -13461,12 +13461,12 @@ Resources:
                 });
             }
 
-            /** An interceptor serves all catalogs of a plugin, and tells them apart by their `s3.application-id`. */
+
             static boolean isFrom(String application, SdkHttpRequest request) {
                 return (request.firstMatchingHeader("User-Agent").orElse("") + " ").contains(" app/" + application + " ");
             }
 
-            /** Only S3 may fail a call. So a redirected attempt fails with status 500, which the SDK retries. */
+
             static SdkHttpResponse retryable(SdkHttpResponse response, boolean isRedirected) {
                 return isRedirected && !response.isSuccessful() ? response.toBuilder().statusCode(500).build() : response;
             }
@@ -13499,10 +13499,6 @@ Resources:
             }
         }
         EOF
-  NodeScript6O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/RootMount.java <<'EOF'
         import java.util.List;
         import java.util.Map;
@@ -13510,23 +13506,23 @@ Resources:
         import java.util.concurrent.ConcurrentHashMap;
         import java.util.function.Supplier;
 
-        /**
-         * Compares Alluxio's listings with S3. If S3 refuses a listing, Alluxio answers with the files that it happens to know,
-         * often none. If S3 fails for a single file, Alluxio treats that file as deleted.
-         */
+
+
+
+
         final class RootMount {
-            // The node program puts the root mount, its region and its endpoint into the jar.
+
             static final ResourceBundle SETTINGS = ResourceBundle.getBundle("starburst-root-mount");
-            // Alluxio reads the whole folder for each page anyway. It adds 1 to this number.
+
             static final String ALL_KEYS = String.valueOf(Integer.MAX_VALUE - 1);
             private static final long MINUTE = 60_000_000_000L;
             private static Map<Object, List<Integer>> confirmed = new ConcurrentHashMap<>();
             private static long confirmedSince = System.nanoTime();
 
-            /**
-             * Returns Alluxio's listing with the files that it has left out. A listing maps keys to files, and common prefixes to
-             * null. S3 confirms each empty or changed listing, and every other one once a minute.
-             */
+
+
+
+
             static <T> Map<String, T> complete(Object request, Map<String, T> inAlluxio, Supplier<Map<String, T>> listS3) {
                 var fingerprint = List.of(inAlluxio.size(), inAlluxio.keySet().hashCode());
                 if (fingerprint.equals(confirmedThisMinute().get(request))) {
@@ -13539,23 +13535,23 @@ Resources:
                     confirmedThisMinute().put(request, fingerprint);
                     return inAlluxio;
                 }
-                // Another program may have replaced files. With the old and the new ones, rows would count twice.
+
                 if (inAlluxio.entrySet().stream().anyMatch(entry -> !isFolderMarker(entry) && !inS3.containsKey(entry.getKey()))) {
                     return inAlluxio;
                 }
-                // The size of an overwritten file must match the version that Alluxio serves.
+
                 inS3.putAll(inAlluxio);
                 return inS3;
             }
 
-            /** A single page cannot be compared with S3. A custom build of Alluxio may limit its size. */
+
             static void rejectTruncated(boolean isTruncated, String prefix) {
                 if (isTruncated) {
                     throw new IllegalStateException("Alluxio truncated the listing of " + prefix);
                 }
             }
 
-            // Alluxio lists one for each subfolder, and none for the folder itself, whatever S3 has.
+
             private static boolean isFolderMarker(Map.Entry<String, ?> entry) {
                 return entry.getValue() != null && entry.getKey().endsWith("/");
             }
@@ -13578,12 +13574,12 @@ Resources:
         import java.util.List;
         import java.util.regex.Pattern;
 
-        /**
-         * A request handler for version 1 of the AWS SDK. It fails the listing of a transactional Hive table, whose rows are in
-         * folders that PrestoDB would skip.
-         */
+
+
+
+
         public class TransactionalTables extends RequestHandler2 {
-            // Hive pads write IDs to seven digits. A folder such as base_20260101 has eight.
+
             private static final Pattern FOLDER = Pattern.compile("(^|/)(base|(delete_)?delta_\\d{7})_\\d{7}(_\\d{4})?(_v\\d+)?/$");
 
             @Override
@@ -13608,6 +13604,10 @@ Resources:
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
+  NodeScript6O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/alluxio.py <<'EOF'
 
 
@@ -14016,10 +14016,6 @@ Resources:
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
         EOF
-  NodeScript6P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/certificates.py <<'EOF'
 
 
@@ -14288,6 +14284,10 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
+  NodeScript6P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -14893,10 +14893,6 @@ Resources:
             def addresses(self, mac):
                 return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
         EOF
-  NodeScript6Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/network.py <<'EOF'
 
 
@@ -15196,6 +15192,10 @@ Resources:
                 except process.ProcessError as error:
                     raise NodeError(f"the rules cannot be checked: {error}") from None
         EOF
+  NodeScript6Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/s3.py <<'EOF'
 
 
@@ -15442,10 +15442,6 @@ Resources:
                 properties.strip(),
             )
         EOF
-  NodeScript6R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -15952,6 +15948,10 @@ Resources:
             if errors:
                 raise errors[min(errors)]
         EOF
+  NodeScript6R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -16147,10 +16147,6 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
-  NodeScript6S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -16648,6 +16644,10 @@ Resources:
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
                 return status == READY_STATUS
         EOF
+  NodeScript6S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -16704,10 +16704,6 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
-  NodeScript6T:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -17304,7 +17300,7 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript6U:
+  NodeScript6T:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -18018,7 +18014,7 @@ Resources:
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
             return PollResult("the open uploads", "abort uploads that are older than a day", 3600)
         EOF
-  NodeScript6V:
+  NodeScript6U:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |

@@ -1,6 +1,7 @@
 //! Builds the node script, which writes the node program's files and starts it, and the user data that fetches it.
 //! The script is split into pieces, each in a readable and a compressed form.
 
+mod java;
 mod python;
 
 use std::io::Read as _;
@@ -99,7 +100,11 @@ fn commands() -> Result<Vec<String>> {
                 text.ends_with('\n') && text.lines().all(|line| line != END),
                 "{name} must end with a line break and must not have the line {END}"
             );
-            let text = if name.ends_with(".py") { python::shortened(&text) } else { text };
+            let text = match name.rsplit_once('.') {
+                Some((_, "py")) => python::shortened(&text),
+                Some((_, "java")) => java::shortened(&text),
+                _ => text,
+            };
             commands.push(format!("cat >{name} <<'{END}'\n{text}{END}\n"));
         }
     }

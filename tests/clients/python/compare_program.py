@@ -1,12 +1,23 @@
-"""Fails unless two folders have the same files. Python files may differ only in comments, docstrings and type hints."""
+"""Fails unless two folders have the same files. Code may differ only in comments, docstrings and type hints."""
 
 import ast
+import re
 import sys
 from pathlib import Path
 
+# A text block, a string, a character or a comment.
+JAVA_TEXT = re.compile(r'""".*?"""|"(?:\\.|[^"\\])*"|\'(?:\\.|[^\'\\])*\'|(?P<comment> *(?://[^\n]*|/\*.*?\*/))', re.S)
+
+
+def without_comments(java: str) -> str:
+    """Replaces each comment by its line breaks."""
+    return JAVA_TEXT.sub(lambda text: "\n" * text[0].count("\n") if text["comment"] else text[0], java)
+
 
 def content(file: Path) -> bytes:
-    """Returns the syntax tree of a Python file, with the line and column at which each node starts."""
+    """Returns what is compared. For Python, that is the syntax tree, with the line and column of each node."""
+    if file.suffix == ".java":
+        return without_comments(file.read_text(encoding="utf-8")).encode()
     if file.suffix != ".py":
         return file.read_bytes()
     tree = ast.parse(file.read_bytes())

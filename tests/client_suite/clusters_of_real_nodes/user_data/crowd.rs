@@ -72,6 +72,19 @@ fn serve(listener: &TcpListener, world: &World) -> Result<Option<(TcpStream, i64
     }
 }
 
+/// A quick check of what the slow test measures: each worker needs one call for each piece.
+#[test]
+fn the_packed_script_has_few_enough_pieces() -> Result<()> {
+    let [_, packed] = super::both_forms()?;
+    let pieces = packed.keys().filter(|id| id.contains("NodeScript")).count();
+    let seconds = WORKERS as f64 * pieces as f64 / CALLS_PER_SECOND;
+    ensure!(
+        seconds * 1000.0 < GOAL as f64,
+        "{WORKERS} workers need {seconds} s for {pieces} pieces: shorten the script"
+    );
+    Ok(())
+}
+
 #[test(slow)]
 fn five_hundred_throttled_workers_get_their_script_in_five_minutes() -> Result<()> {
     let (world, folder, listener) = (throttled_simulator()?, tempfile::tempdir()?, TcpListener::bind("127.0.0.1:0")?);
