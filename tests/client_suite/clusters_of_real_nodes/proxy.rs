@@ -16,7 +16,9 @@ use super::steps::step;
 
 /// At first the test has this address, as another coordinator would.
 const CLIENT_ADDRESS: &str = "10.0.0.200";
+/// Reserves the ports as a real boot does. Otherwise a download can take one of the proxy's as its source port.
 const BOOT: &str = "
+sysctl -qw net.ipv4.ip_local_reserved_ports=39993-39999
 cd /opt/starburst
 for file in node.sh coordinator.py tls.pem; do aws s3 cp --quiet s3://analytics-data/$file .; done
 bash node.sh --help
