@@ -140,10 +140,12 @@ fn changes_of_others_are_seen(cluster: &Cluster, mode: Mode) -> Result<()> {
 
 fn the_dashboard_has_its_numbers(cluster: &Cluster, mode: Mode) -> Result<()> {
     let place = AccountRegion { account: fake_aws::ACCOUNT.to_owned(), region: real::world::REGION.to_owned() };
+    // Each metric exists twice: by role, and by group.
     let sum = |name: &str| -> f64 {
         cluster.world.simulator.with(|state| {
             let all = state.region(&place).metrics.data.iter().filter(|(metric, _)| metric.name == name);
-            all.flat_map(|(_, data)| data).map(|datum| datum.value).sum()
+            let by_role = all.filter(|(metric, _)| metric.dimensions.iter().any(|(key, _)| key == "Role"));
+            by_role.flat_map(|(_, data)| data).map(|datum| datum.value).sum()
         })
     };
     // Nine reads were of five different files. Of a text file that Trino finds in its cache, it counts only a part.
