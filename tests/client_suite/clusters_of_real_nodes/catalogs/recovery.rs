@@ -91,6 +91,12 @@ fn new_nodes_use_a_copy(cluster: &Cluster, coordinator: &str) -> Result<()> {
         let log = cluster.until_logged(&new, &["status: ready", "boot failed"])?;
         ensure!(log.contains("using a copy of the list") && log.contains("status: ready"), "{log}");
     }
+    // Trino uses a lost worker for about 35 seconds, which is longer than this test's drain.
+    let listed = format!("SELECT 1 FROM system.runtime.nodes WHERE node_id = '{worker}' AND state = 'active'");
+    let mut wait = Wait::new(&cluster.world);
+    while !cluster.query(&listed)?.is_empty() {
+        wait.pause("the coordinator still uses the old worker")?;
+    }
     assert_eq!(cluster.query("SELECT id FROM crm.public.one")?, [json!([1])]);
     Ok(())
 }
