@@ -38,7 +38,9 @@ def pick(page, label, option):
 
 
 def preview_tables(page):
-    page.goto("/sqllab/?dbid=1&name=preview&sql=SELECT 1")
+    # Superset saves a new tab some seconds later under another id, and loses the tables that were pinned before.
+    with page.expect_response(re.compile("/tabstateview/$")):
+        page.goto("/sqllab/?dbid=1&name=preview&sql=SELECT 1")
     page.locator("[data-test=DatabaseSelector]:visible").first.click()
     pick(page, "Select catalog", "lake")
     page.get_by_role("button", name="Select", exact=True).click()
