@@ -102,5 +102,6 @@ fn a_metastore_that_does_not_answer_is_named_with_its_address() -> Result<()> {
 
 #[test(slow)]
 fn reports_too_little_memory() -> Result<()> {
-    fails_with_input("ec2.coordinatorInstanceType", "t3.small", &["ec2.coordinatorInstanceType"])
+    let words = ["ec2.coordinatorInstanceType: SB1052: t3.micro has 1024 MiB; a coordinator"];
+    fails_with_input("ec2.coordinatorInstanceType", "t3.micro", &words)
 }
