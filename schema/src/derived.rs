@@ -147,9 +147,10 @@ const OPTIONS: &[&Field] = &[
 ];
 
 /// Lists that join two parameters of older versions, because a template can have only 200.
-pub const JOINED: [(DerivedParameter, [DerivedParameter; 2]); 2] = [
+pub const JOINED: [(DerivedParameter, [DerivedParameter; 2]); 3] = [
     (DerivedParameter::VpcCidrs, [DerivedParameter::VpcCidr, DerivedParameter::MoreVpcCidrs]),
     (DerivedParameter::SlotSets, [DerivedParameter::ActiveSlots, DerivedParameter::PublicAddressSlots]),
+    (DerivedParameter::Drain, [DerivedParameter::DrainTimeout, DerivedParameter::OnDrainTimeout]),
 ];
 
 const fn row(
@@ -368,9 +369,13 @@ derived_parameters! {
     BootTimeout(String, "PT15M", &[&ec2::ROLLING_UPDATE_BOOT_TIMEOUT],
         "How long a node may take to boot, as ISO 8601 duration."),
     DrainTimeout(Number, "1800", &[&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT],
-        "How long a terminating node may take to drain, in seconds."),
+        "How long a terminating node may take to drain, in seconds.").until(6),
     OnDrainTimeout(String, "terminate", &[&ec2::ROLLING_UPDATE_ON_DRAIN_TIMEOUT],
-        "Action when DrainTimeout expires: `terminate` or `fail`."),
+        "Action when DrainTimeout expires: `terminate` or `fail`.").until(6),
+    Drain(CommaDelimitedList, "1800,terminate",
+        &[&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT, &ec2::ROLLING_UPDATE_ON_DRAIN_TIMEOUT],
+        "First how long a terminating node may take to drain, in seconds. Then the action when that time expires: \
+         `terminate` or `fail`."),
     SecretsRevision(String, "", NODE_SECRETS,
         "Must change whenever the S3 keys or secret Alluxio properties do, or nodes keep the old ones. The plugin uses a \
          counter or the version IDs of the secrets, and never derives it from a secret value."),

@@ -33,6 +33,7 @@ impl Field {
             Constraint::Form(Format::Sha256) => Some(64),
             Constraint::Form(Format::PrestoDbRelease) => Some("0.999.99".len()),
             Constraint::Form(Format::Host | Format::DnsName | Format::Scope | Format::Audience) => Some(255),
+            Constraint::Form(Format::OneOf(names)) => Some(names.join(",").len()),
             _ => None,
         });
         bound.unwrap_or(MAX_PARAMETER_BYTES).min(MAX_PARAMETER_BYTES)

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 use starburst_schema::fields::catalogs;
 use starburst_schema::naming::pascal_case;
-use starburst_schema::{Clients, Constraint, Effect, FIELDS, Field, Form, Format, Kind, Role, SECTIONS};
+use starburst_schema::{Clients, Constraint, Effect, FIELDS, Field, Form, Kind, Role, SECTIONS};
 
 /// Package and module of every token.
 pub const MODULE: &str = "starburst:index";
@@ -217,7 +217,6 @@ fn rule(field: &Field, constraint: &Constraint) -> Option<String> {
     let mentions = |number: i64| field.doc.contains(&number.to_string());
     match constraint {
         Constraint::Range(min, max) if !mentions(*max) => Some(format!("From {min} to {max}.")),
-        Constraint::Form(Format::OneOf(_)) => None,
         Constraint::Form(format) => {
             let form = format.describe();
             let repeated = form.split('`').nth(1).is_some_and(|example| field.doc.contains(&format!("`{example}`")));

@@ -76,6 +76,8 @@ class TrinoSettings(StorageSettings):
     version: int = 0
     presto: str = ""
     presto_sha256: str = ""
+    # Names, separated by commas.
+    disabled_guards: str = ""
     alluxio: str = ""
     alluxio_sha256: str = ""
     properties: str = ""

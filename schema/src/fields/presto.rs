@@ -262,6 +262,32 @@ pub static PACKAGE_SHA256: Field = Field::new("presto.packageSha256", Kind::Text
     )
     .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
+/// The guards that nodes add to the engine.
+pub const GUARDS: &[&str] = &[
+    "cache-keys",
+    "optimizer-rules",
+    "hive-columns",
+    "table-folders",
+    "repeated-commits",
+    "deletion-vectors",
+    "iceberg-commits",
+    "transactional-tables",
+    "hive-buckets",
+    "alluxio-reads",
+    "block-ids",
+];
+
+/// `presto.disabledGuards`.
+pub static DISABLED_GUARDS: Field = Field::new("presto.disabledGuards", Kind::Set)
+    .constraints(&[Constraint::Items(0, GUARDS.len()), Constraint::Form(Format::OneOf(GUARDS))])
+    .node_setting("disabled_guards", QUERY_NODES)
+    .parameter(Parameter::text("DisabledGuards").fixed().encoding(ParameterEncoding::CommaList))
+    .doc(
+        "Guards against wrong results and lost data that nodes do without. A node fails its boot if it cannot add a \
+         guard to the engine, as can happen with `presto.packageUri` or an untested release. Default: none.",
+    )
+    .example("[\"optimizer-rules\"]");
+
 /// `presto.checks`.
 pub static CHECKS: Field = Field::new("presto.checks", Kind::List)
     .constraints(&[Constraint::Items(0, 50), Constraint::Lines])
@@ -317,5 +343,6 @@ pub static FIELDS: &[&Field] = &[
     &VERSION,
     &PACKAGE_URI,
     &PACKAGE_SHA256,
+    &DISABLED_GUARDS,
     &CHECKS,
 ];

@@ -33,7 +33,7 @@ fn program(folder: &TempDir, number: u32) -> Result<Json> {
 /// Returns the stack's parameters for [`CHANGED`].
 fn deployed(bench: &Bench) -> BTreeMap<&'static str, Json> {
     let fields = starburst_schema::FIELDS.iter().filter(|field| CHANGED.contains(&field.path));
-    let names = fields.map(|field| field.parameter.map_or("DrainTimeout", |parameter| parameter.name));
+    let names = fields.map(|field| field.parameter.map_or("Drain", |parameter| parameter.name));
     let values: BTreeMap<_, _> = names.map(|name| (name, parameter(&bench.simulator, name))).collect();
     assert!(!values.values().any(Json::is_null), "the stack lacks a parameter: {values:?}");
     values

@@ -209,6 +209,7 @@ pub static ROWS: &[Row] = &[
         .with(r#"{"presto": {"licenseUri": "s3://analytics-data/a.license"}}"#),
     Row::new("presto.exchangeUri", r#""s3://analytics-data/exchange""#, r#""s3://analytics-data/other""#),
     Row::new("presto.distribution", r#""prestodb""#, r#""trino""#),
+    Row::new("presto.disabledGuards", r#"["optimizer-rules"]"#, r#"["cache-keys", "optimizer-rules"]"#),
     Row::new("presto.release", r#""0.296""#, r#""0.298.1""#).with(r#"{"presto": {"distribution": "prestodb"}}"#),
     Row::new("presto.version", "483", "484"),
     Row::new("presto.packageUri", r#""s3://analytics-data/a.tar.gz""#, r#""s3://analytics-data/b.tar.gz""#),

@@ -331,6 +331,7 @@ impl<'a> DeriveContext<'a> {
             | Parameter::ScheduledWorkers5
             | Parameter::ScheduledWorkers6
             | Parameter::VpcCidrs
+            | Parameter::Drain
             | Parameter::SlotSets => return None,
             // Secrets are never stored. `passwords::parameters` adds them to the request.
             Parameter::CatalogPasswords | Parameter::AlluxioPasswords => return None,

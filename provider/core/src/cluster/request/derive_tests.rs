@@ -145,6 +145,7 @@ fn change_recomputes_only_dependent_values() {
         "ActiveSlots",
         "SlotSets",
         "VpcCidrs",
+        "Drain",
         "VolumeSnapshots",
     ];
     // Launch tags change only when nodes are replaced anyway: see `tests/suite/launch_tags.rs`.

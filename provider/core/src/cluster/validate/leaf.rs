@@ -251,8 +251,13 @@ fn form(format: Format, field: &Field, path: &Path, text: &str, found: &mut Viol
     if let Err(wanted) = format.check(text) {
         let given = if field.is_secret() { String::new() } else { format!(", but is `{}`", shortened(text)) };
         let message = Message::new(format!("the value must be {wanted}{given}"));
-        found.error_at(&BAD_FORM, path.clone(), message, Message::default());
+        let instead = if let Format::OneOf(choices) = format { use_nearest(text, choices) } else { Message::default() };
+        found.error_at(&BAD_FORM, path.clone(), message, instead);
     }
+}
+
+fn use_nearest(text: &str, choices: &[&str]) -> Message {
+    nearest(text, choices.iter().copied()).map_or_else(Message::default, |near| Message::new(format!("use `{near}`")))
 }
 
 /// Checks the formats of a map entry's key and value.
@@ -289,8 +294,7 @@ fn choice(choices: &[&str], path: &Path, value: &Value, found: &mut Violations) 
     };
     if !choices.contains(&text) {
         let listed: Vec<String> = choices.iter().map(|choice| format!("`{choice}`")).collect();
-        let instead = nearest(text, choices.iter().copied())
-            .map_or_else(Message::default, |near| Message::new(format!("use `{near}`")));
+        let instead = use_nearest(text, choices);
         let message = format!("the value must be one of {}, but is `{}`", listed.join(", "), shortened(text));
         found.error_at(&NOT_A_CHOICE, path.clone(), Message::new(message), instead);
     }

@@ -43,7 +43,7 @@ Coordinators:
       - LifecycleHookName: drain
         LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
         HeartbeatTimeout: 600
-        NotificationMetadata: {Fn::Sub: "${DrainTimeout} ${OnDrainTimeout}"}
+        NotificationMetadata: {Fn::Join: [" ", {Ref: Drain}]}
     Tags:
       - {Key: Name, Value: {Fn::Sub: "${AWS::StackName}-coordinator"}, PropagateAtLaunch: true}
       - Key: starburst:needs

@@ -53,7 +53,7 @@ Workers:
       - LifecycleHookName: drain
         LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
         HeartbeatTimeout: 600
-        NotificationMetadata: {Fn::Sub: "${DrainTimeout} ${OnDrainTimeout}"}
+        NotificationMetadata: {Fn::Join: [" ", {Ref: Drain}]}
     Tags:
       - {Key: Name, Value: {Fn::Sub: "${AWS::StackName}-worker"}, PropagateAtLaunch: true}
       # Enables load measurement on the active coordinator. Contains the threads per worker and, for scale to zero, the
