@@ -20,6 +20,8 @@ const cluster = new starburst.PrestoAlluxioCluster("analytics", {
     catalogs: { bench: { tpch: {} } },
     alluxio: { s3RootMount: config.require("s3RootMount") },
     packages: { mirrorUri: config.require("mirrorUri") },
+    // With a named release, the preview also works if you cannot read the mirror, or have not filled it yet.
+    presto: { version: 483 },
 });
 
 export const coordinatorUrl = cluster.coordinatorUrl;

@@ -568,17 +568,18 @@ Parameters:
     Type: "String"
   PrestoRelease:
     Description: >-
-      PrestoDB release to install, if `PrestoDistribution` is `prestodb`. If unset, nodes install 0.287.
+      PrestoDB release to install, such as 0.296, if `PrestoDistribution` is `prestodb`. If empty, nodes install
+      0.287, which needs the `AlluxioMode` `cluster`.
     AllowedPattern: ".*"
     Default: ""
     Type: "String"
   PrestoVersion:
     Description: >-
-      Trino release to install, such as 483. For other distributions and builds, use `PrestoPackageURI` instead.
-      Default: 476.
+      Trino release to install, unless `PrestoDistribution` or `PrestoPackageURI` selects another engine or build. If
+      empty, nodes install 476.
     AllowedPattern: "[0-9]*"
     ConstraintDescription: "a whole number without a unit, or nothing"
-    Default: ""
+    Default: "483"
     Type: "String"
   PrestoPackageURI:
     Description: >-
@@ -590,7 +591,7 @@ Parameters:
   PrestoPackageSha256:
     Description: >-
       SHA-256 of the engine's archive, in hexadecimal. Nodes check it before they install the archive. If unset, nodes
-      check only Trino 476, 483 and 484, and PrestoDB 0.287.
+      check only Trino 476, 483 and 484, and PrestoDB 0.287 and 0.296.
     AllowedPattern: "([0-9a-fA-F]{64})?"
     Default: ""
     Type: "String"
@@ -646,11 +647,11 @@ Parameters:
     Type: "String"
   AlluxioMode:
     Description: >-
-      Where the cache runs: `embedded` in Trino 464 or later, `cluster` in Alluxio's servers, and `tiered` in both,
-      with Alluxio holding the folders of `AlluxioPreload`. The default, `cluster`, works with every engine, but
-      allows no blue/green update.
+      Where the cache runs: `embedded` in the engine, from Trino 464 and PrestoDB 0.288 on, `cluster` in Alluxio's
+      servers, and `tiered` in both, with Alluxio holding the folders of `AlluxioPreload`. `cluster` works with every
+      engine, but allows no blue/green update.
     AllowedValues: ["tiered","cluster","embedded"]
-    Default: "cluster"
+    Default: "tiered"
     Type: "String"
   AlluxioS3RootMount:
     Description: >-
@@ -1258,6 +1259,13 @@ Rules:
     Assertions:
       - Assert: {Fn::Not: [{Fn::Equals: [{Ref: CatalogFiles}, ""]}]}
         AssertDescription: Catalogs is only a record of the plugin. Write the catalogs into CatalogFiles.
+  EngineWithoutCache:
+    RuleCondition: {Fn::Not: [{Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
+    Assertions:
+      - Assert: {Fn::Not: [{Fn::Equals: [{Ref: PrestoDistribution}, prestosql]}]}
+        AssertDescription: PrestoSQL needs AlluxioMode = cluster.
+      - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: PrestoDistribution}, prestodb]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoPackageURI}, ""]}]}, {Fn::Not: [{Fn::Contains: [["", "0.287"], {Ref: PrestoRelease}]}]}]}
+        AssertDescription: Set PrestoRelease, such as 0.296. Without it nodes install 0.287, which needs AlluxioMode = cluster.
   WorkerVolume:
     RuleCondition: {Fn::Or: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeSize}, ""]}]}, {Fn::Equals: [{Ref: AlluxioStorageMedium}, volume]}]}
     Assertions:
@@ -1333,12 +1341,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q cc19e9c41d31209e402545850a008af60dd8d4176a86d4d1c4eaf410acfeea4b && exec bash node.sh boot
+        sha256sum node.sh | grep -q 8ed9d86e53f572830e359a5222ebbf2dadadbc3e3304c2ba85ca7599f5244c9b && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
-        [ "$plain" ] || start PackedNodeScript7{A..F} || plain=1
-        [ "$plain" ] && ! start NodeScript7{A..V} && plain=
+        [ "$plain" ] || start PackedNodeScript7{A..E} || plain=1
+        [ "$plain" ] && ! start NodeScript7{A..U} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -2349,8 +2357,7 @@ Resources:
                     login=${Login}
                     rules=${Rules}
                     query_log=${Queries}
-                    revision=${SecretsRevision}
-                    passwords_revision=${PasswordsRevision}
+                    revision=${SecretsRevision},${PasswordsRevision}
                     catalog_management=${CatalogManagement}
                     catalog_secrets=${CatalogSecrets}
                     trusted=${TrustedCertificates}
@@ -2527,8 +2534,7 @@ Resources:
                     catalogs=${List}
                     preloads=${Preloads}
                     https_port=${TlsPort}
-                    revision=${SecretsRevision}
-                    passwords_revision=${PasswordsRevision}
+                    revision=${SecretsRevision},${PasswordsRevision}
                     market=${Market}
                     catalog_management=${CatalogManagement}
                     catalog_secrets=${CatalogSecrets}
@@ -8332,8 +8338,10 @@ Resources:
         us-isof- aws-iso-f csp.hci.ic.gov
         EOF
         cat >starburst_node/packages/prestodb.txt <<'EOF'
-        # PrestoDB without `presto.release`: URI and SHA-256.
+        # Releases of PrestoDB with a known checksum: URI and SHA-256. Nodes install the first if the stack names none.
         https://repo1.maven.org/maven2/com/facebook/presto/presto-server/0.287/presto-server-0.287.tar.gz c16ef78d56820a16fec6918a439b26121a78eb3cc50fdcd7bee93a1211347f8f
+        # Source: Homebrew's formula.
+        https://repo1.maven.org/maven2/com/facebook/presto/presto-server/0.296/presto-server-0.296.tar.gz 3c009ed344c4d903df169893fffcc03d6b2f813894c6e94aa9179a4ddd250821
         EOF
         cat >starburst_node/packages/pyhive.txt <<'EOF'
         # Superset's driver for PrestoDB and PrestoSQL, and its one missing dependency: URI and SHA-256.
@@ -8521,177 +8529,6 @@ Resources:
         # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
         https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
-        cat >starburst_node/packages/zpad.txt <<'EOF'
-        LeEE8+vYvYIgVvdRfqiKceU5SFvGZVRgc/TIkHIqgKKrqyoVE9zxo/iVGwu9pgAh241x4nrllSSg
-        cHqkgLTbQvKsH+t0mbPdULDp182BhDufInHtK4mMzHadTl2cKVoCGOVUznNwpxVgL9z7/xjmxYVb
-        e6hEjnRef27z1emfy6WC3rs75PsiNUjhO8DTjj4V1nKXVDlzz1qS1swk605ldASjSE7AACT7N4c0
-        hE6fpAmtknsW0KbcrNg3ZRdyVCCGx+XGfgc6SoNAJ9OKXtHaHApU6dllqJuXJHUzpBoAI5DmD0qS
-        S5FTbAnLsizx7aa9YdWvl+iABhBDby05blaLSvHr2vfmeScxMfB+NmUb2rRkZ/1bw1x7yKvyLC1R
-        0P3YKB0eSaNafBSwyJsMIxy2sXucrZEv1LkCtTh+H3voyrdIBGXxbvWmYKLWWjMSiQ6+1+d7KMyH
-        VfcWtVdxzzTtnN8ySjCBbEn3KO5m5jBPkwD3g7FlYCM7VJxPK6fArca+UcgIoOp19xpq3Nux/EZ1
-        6r5FoNeGPBzdzjlL71LijKNDiq6Oq6/pX5Vwy+a5t5eCvcnHdbP8iZOZM08hIkWHiT3BkY9wrzef
-        wfoR65/c0p5ekD3/SiG+dA8eLDBRoKeEEb1zOLY4Th+Yxx1T43GKS2ZKW5BBOVq6VRLCJlNR4Muy
-        yr9KjT/0idkpPQha+NMULZm+zTctfzAMXAmPj6G0ikWIVhXbpjf0joLFwj2osEkH4Bnx+iXOJ9gB
-        7M3Mx2qmG43BpnHXvb8DGwKiTDqiI3S8HzFUkCYyPFd2fus92vWkARhv5AoeoyH4mQUN3wzvLaKk
-        GipeCpP60xnbJe4aWlkus5rx7d/2gr5iT7lITXKupFvNPqCFVjd7wdbxsMSK0zTdkO4Fv7oBVaIf
-        Z1zgb0193cevaCKpqx4oGtjWlSBRaIR4PtL9MfrOjDEXvTycSutR+t/7ynnF+NRSXFSzS807Bj64
-        yhUYU8Xd4OG7bufqEmUWgdc2qVGhko2/F0wO87GDwimZH60FZIjHtjDKNKa6PvS0l+zfE4/SksK1
-        I+G2gCeWjfWkxLCEncRz7H1DQlfjP/2HrIZTn8FVBJoAdsClEM9XgiqJ71bYxTF1J5+HzhohkMh2
-        pCrM1/U41V3TYVxzYAoZjA5pbMdu4bWNU0FRrIizXmBeg8GimgQI2T5pmXSGkYiHSpPQoWEVJZja
-        Kew0i4B48ct8AqSqH7qWoKoVRLSwdoHBhPvxOBUqRtkAAQ1af4jPuhIfF1us1NC5hwsinpwPoLpo
-        dKj4MKfSuMA3/nuDbXdNl7EgiPLeSigP36iX1qdiRqcp4g91xEemqPJejVeoyIHgcUVBiVCAVQe5
-        4NRvTHxg1+eTsTpu+8v44rhXGwZTMZz7cjS3WmcIII7bPOCGRnoJ/cU2MJe7WxROlJeoDGIP3g+5
-        IwnrEG26k0DbP6YePvrOTlmtHD6kGuSF9uHeRIFAfLwp2gPM9OWaxNfzWZ/a9vgHekpYBwGrOP2k
-        1scee1S0i2wA4vC0A+RkX8xtQP4HIV7aABi8z9C0sKp/CHwfA63lSwudaw5M3wdN2LXBDljpuYEO
-        YvyTSNskjJCxyDG9/wu45CUAkBBIX6gtm7knloUR6gteHdvDF6MkCsQnDvKxvrHiRh/08KDtgY22
-        sZeROoAe+8f9DRdS5s04xkc30MY3HlzJM9IzUNg0qg3DIjahR9Srm5k8A+dVOqLctD9zvLmYHVvo
-        SfQ5a5PUMvPM/I44V6oX7dDz1WGB6lxGyPyYpnEhrIigQCYekPOZa6owW+QqRod9O/notEiY268n
-        Zl1mO2E8fp5lKylX/BZ16AeiDvD2XdmJSh5HNZjWDUJ7eWq3IhaRQKASmPkR0yzr9+8k6Ahg5cBW
-        GLR9FEoLKwCEOoDY03WakUCN2cK45Thl0gGDm8DDHx/M289bGaGMfAwY66C4Wc1k6ufAHy0hFUli
-        dteai3SDyjdS+02nalXZY3rmBYZ4mhHMHF/frDR1u06p3NaWc7FAkdHR4g8xGlgFlqElLWYOp2z9
-        WHR954aybjSGJFnU7zO/rqq3Ib7zEQWWMrPGD4tjKI2dw9rO37HhQPx4GmZWJsMF2Z+lpMFTCZvF
-        L20CKTygBVmsXsOjZyNliGGHrrwGHBB4XwInW8wu8gvaI6uhH2mewCehg5D/rpWw/Kfsz5qufcgj
-        BbKpEvBPWJNh+J84PCPkljpNPIJAS9k3XOfGLaeJwHqdkKj3RDaiOR2+t13UE8WtWuSRxX9S4bSt
-        w8ca7sWND/mHf6EXIdzpjdCGmWoLV9iN/g6XjwzWx52FOSY2n6au4e8E6f2ZZskAq06IFKQ+oQ0K
-        m7MINylRavqd1A9jqSIu5dyR1PzXflOiwlipD3bImNJeyRsfJPsYvJBUtDboxvcnVbhtrx9IK51J
-        YHqFiHTReBwuEbIASQ7AEZGdD9BU9/aQUPxE2BWw0OGF/xSq2x2dT4NnU128b3ev00mRePLNHcDL
-        GJsVYQo/Nc95zX/mEQPVa55YLeemfdcctRF8/8304q16NSNojcyRKUFY8uBr66+lOr7Pf2mvaAnQ
-        7zA6TrpRquek1WZT33PjhOLmw3JeldF9OActmiaJcuAH9OwUXeHRmkbixmrE1vBHaS5KfSIPPs30
-        e6ahGKFvOrCaHLEDZt4tBUbUs+d5bvekMuI4LAFU9mzQq6/SPxFa+AyN8hOWn/TcjE/L8HcB34a2
-        5YoOD26PWLXqTRlDLDVQ4+FPbOoawIPX+2JEcgHTuCQYaFS79eSkiks0DiZ7PmZ9Gky6LZ8GBp3i
-        NufjsG3oUBC0MhEKgaTnX/UaoHvuubxMwFzaaZxHLezxQ/xpeNRzX68B5vkGJFdNabuRjP49y1Nt
-        5S3KQiU7OIhX3xpEhzppFHeisXnFk/DchU1cGyEgAis0bmlXGaXQvAp6Ndug/u5loNBtmrN7l5Ha
-        go2tWzm3esiaHO/wcqLwFXNrqieawbioe98UEuGBwuPnyL7El6Auq1r0MuKgFnt/Oy/7dgBiUW8T
-        SaWH1UfJawny06xJMB2C7zmZHc/BIETJqfFRq9KOvoXX0hQN7v6+fuTuzCjM1NXEOnShuiSmpvdW
-        okuOWx8X8axDwGYtDozPavEVULqtO/o/8p7Pnm0TEp4JKBg+EbaTaug4bFw1HKPLKY6OYnVDF1SW
-        jJl4RVsSqGeoLsCpV63e3Z16bPUKo27MkcIfN5TTwUBLJbgvXqc2umpEPqw6xuMO/nyfL9gtfOHf
-        gKE+Ma3n4W8KgrpNSQRaXlgXDfi5dBmpeCTzf1zY2kEoswMeufOuNy6u+xwrJhREthMBeG0meFkG
-        DenehIsgQ5SXNo7VNYWv4y2w7H5dsH+Xjxq2Qzt0J7jfGQ366VLQPcd52IKuoz6oQCqvwOrStyju
-        l9KUIdmiyPARQCweSpg43emjmxpL3xToUfrlF8MqjNWq+GH+wicIjrjh7vVkdZaJecWYhs1AV2N3
-        q48qjtoUe6e8rS/tLPQ3oV2lCGOQ2H/jI6X8UzvaKquGYtItF+ZBKbZQR+erSPTdXPaeSwQx4r9E
-        T9K/0TorxYlm4v/noepSVN7V15iG6DLHokhlJeEBBb09Onfz4fKYwdzmoYd8zHYQv9GQNiNe+kt5
-        fPrsqXk6Od2D3zdVUFJ4wWPhJF+U2RtPhlM93LUWcyNPTWD6OhfPqdL6C4NN40Rl5rDm6VP7X1Qm
-        GC7qg/zQF7JAbJrVHgvMwcdcnkg/SW36L5UTkIZGqf8MqLGDbsJr4FAClONrsDJsEUZUSkjutW5q
-        Mnw1hGqpCsdnvZNOxtkmKTGDr6is1n/zQdlTFiVdcF9nmkut/GZFSCEpMIUUc7EsecWf+geDt43k
-        TVELA/PCGBthbN5lLHCGRmzrfucA4K8W3pRiXj2L/EM/5/5N+kZOfdh9Uo/GQd4IAS0p5avHN3tZ
-        oOhIY2ID8BzJxOnNnumwfYmM5dXGML/L2om+jWX+JdGYWDfQrniCqh0bYnNTtzDUMEIwUy8vVSuh
-        tR25/IKrZdxxtXy1mpi4K9fzZ7TtwJsRuiIVOyi+ohqEW/EBXcHKVOnFTzsMDSy4TrFiFdtf0j2o
-        LyJ/1uA2PDYpzxI9VKnRgFvoxPPS3GAg6qZP15qDjK5eQhzJuMbsFs6IZMgPGRFXApG2uqij2aY4
-        2s4gplR6szdNFjEVAN/T7rmobFvV+6DGyrtSsUxcl+ENkBwI03GakoFlJKdEvi9FZhYrX5rGc3ro
-        FVLCVTh18py2/sf7YQHwaX1B/BuUtGyseeuUEABcatp4aw0RIOTFOQ5paOMtflM80wkA2LbWVMfB
-        BHRSWHWqlTsJTgpiKuMKIAzEzuSkSbXUPsQ7tCOZAauIYAxrGPFOftk12QRMoxRVWolDfVxEZRy1
-        1UM3HrHK4wgbGqSLfYEKQIDnZYT8o+jqAZNfnGbl24z0XXtPUXBcR15SgiG+eh7ibBVgILmWFqEF
-        DIIrG8tY3lTsUkm2mkchrEfmAw2lxGTrXb4bBaYSzw1MSIoOyopaTLxBsnhV6ConxknU8o5nVCzq
-        FZ0tQCZAdgG6VmdXrnpM80sirBCLkig66SQ2K5zX+MUWpTtJAZyKKNeqwfhiGcPzMz95VudwPME/
-        Vzh0egpWF1PfdjqRyTFT9oz5Ldt+jCpBZ9Xol6UlMNABHCmIBudDP7Jd43sLdRvmtWubTHSdreDP
-        J9IRtXqkgVEj7lH4fxYiR2Nb2gEFzRuQSnAqIGPEmXgbulBoTy+WzEjkdvhh83fQW4oiAhvWD+mM
-        7aJv/h60GrQLb9RSasZywgphezlEtc7Mjjqytu6+nCtfBTl4tIu7cwExgTd0WBGr1Dqzo8MUucEN
-        M71pvFQACiVwLrNTr73bsY4g3Z6g97qW36iymtRlOZVshS4sjDeErltq2X3jzRW8ysOPzZpt84XT
-        hIAwChBuKZYO+QDs6/DbPEsjcXciyyRjEQqi0NIRIWuniN4AdDDc6VlBjNRpbFL+hp3bDOrKNCrH
-        CchQiECgQAY4ubj9OSSZofvzRAaQWs4jGn/VHV+e7JzRmVO3zBkvdTBa00RhCCARHdSWkS3d/4XS
-        PnxUjXm1M6kG6SIqfsGAGL39AzGYCZ3+Yp+cd84Tr2EDnUDKuvLc5iVtGXZwp5RKWTepoeb3RvHe
-        7FscAu6sG53FcQWkSrehQmlt8+RaAuPkW93+qi+DIxx4feX1kkoZohnB+2KBKrEtV3YAmfATpXML
-        N/d6zIny8J9kKR56tZCyyQ5xhywKy4G7RMUmxSYoGJRr2PmWpazAhksDwKxHhM/VARTizecMr2+Y
-        dUpX66xnwIKRQeevsGNkKO0LG+I8P8UHB6oT8NQf1ypwrtxu4p3E1w/6KWGJTeXe2EIF+CRK63R/
-        sS9Jl6qnK71PdalNLbjILF/YNNClduReV3DIdVt7ah6uKsnMV9Zo6BAPapp+V0+NjcOf7SVz6ctm
-        zUPt/KE7aEswBUZ1Xh/rRed1nUla++AF5JhYLyaUsTPrQEUjkbXmBLA84P0R+Zb9UphoMYuTapuu
-        1/EJ+pYxp+GLCoU6umoCUkvQkIlwSL577B85NiKNBaMX2KChEQTx5v0Slpzg9JmStqjV6S6FnXGV
-        fiji4fWGHCK/ZDKWLCX6dyT08DWECDkCdJTGjaxOZsmrJ6jKg/VMOQX+Ih7CnZrEvkOzB2bWaDhX
-        6Rg1XDJDi3mZ7QESR3MuNblh+hDXouT3Qlg+Iq9eI1+NkWQLvNx39lr4nMqD3MK4HYrFRQXWYx+T
-        fuWrGGGPkybgr189KjcQE2B+TjPB2rwAA5E3udDEYHkuAdpZjoe7d5YXt4z3V3pbowqC3Kf9AXmC
-        6zCksBlB+TK+xhKAPQDWMEuSOf3nH4CSDQAG9Zz2MlQS7wmb/5U/lDgJDElry3yeL1Qn26c3W9U8
-        dpEBcw3J6U5vt9FxwdvU+cYlVhOm7CEiGzQoBdE1j7qyOuqsP4xIoFrU4UNGaAEOxMrlb0lNFr7f
-        wH6LGB7YIra+9Xeu1XL13V5kl/KH0uTJXYoD4BtAX6vs0tDCKL411l+1zrF8/rZGQ9+X/PmkbVZE
-        QXWpxg7D4mOhxEiiShpC+GyWL976e89ssdErC0J2jz0CuPuPAn3UIaX8sCG2AoWyLBIKDFZ3Uvb0
-        mJR38K/NuggEf+RAEhNj2X1uZ4AmTA3Z368sRdB9MsB9SUC1WR9luMJRqlFiNbJL2Z09iIIZWnUi
-        8drl1wibLmu/pWEiTltLfgJbzpKc8LPr2fG/r9UtHLCAvOF1Ola2YNmKOXb5Sl6vTHqUOtcID03H
-        t1Rp2AwA7G0n+YaRRxcN0EGyPETNXEakPH8+e8EpcaQZUo5hMM2ql7yHie3327uVf3m81HTZYotW
-        J+x4ujHhG20AFalvjwArZgBlI7TkLOB3GlaZcDtuDkj9PkOOdTM+PgE5QtKO8ZSV2zvfwFDkkgJI
-        aIKjsZn43Pq0ALqk2JWP4G+oBOeQTbExD1Hh+qLKI+OEuRUgkIFw1MyntkHb2BaqsU2GtjkLgJ8D
-        HYG/XvSsV0JLdMWSII4IRonFqTxz+J+N2Q4vWnE8SUoiMA6DHdbWURDFUGgPFEKwzfFRj2XKicR0
-        GgfGOMnmYuPqXd5aDfAi56ZnEg7MjayCfi9z3gDBbAtsMfqIjRwyMghocSG8hi92fam2f2jIXRHf
-        dcJPle5BdHHcKz+ukkFsxP52IwfOi9vcoRLNDGKwca8cfnvtrX45E1nJgSh9E3SHYV0WEsyL7MZv
-        Tv732enDXFW9G1bKMEgj0OOSv/R4mRXQs6fC1/8AXogt71ohSoKyv7lBndnUH8eg8TOKnS5PsyR0
-        pPuR6RPsP+6dfUMu0MsghU7ARaIO9kijd9EBuhXuvqfGEiFueNtiDHufifMtIGoYkvTKh0y30alP
-        dHpi27jDCnaX7FC/owE37RDwA01zSS1E51JWdqZf3Qdlz6qK9Ht4K4AULrgbkLVjElNWR9zSoMD5
-        a75yHbeIVtbvY+Ftyv+NcqgSR4HmXJJlU2lJBtiNZ7TQL9TzlrEnT8ccmsLVURxzGxJ+nD7yGKc6
-        aGrV3Z1yBR6WCFsuLZdtJNOWuZfaNHrE/15piZ/FCEYWO+IU0M6RmxxG4X+J7k893U9wNboGUjcS
-        OHi5UrCMRLylW4mCstkp9n9gKRyYGYoS/ApfmGFIsTq1xi7Mr2aTg+m1VlIz6VPHWPX0xc4WU50S
-        ctLxLxwhOiw5lJA1yLOEGDBGa6mZLjd8hWzgdVnFmmnHmjearARNhIDDW6cbiERVVP0CVXdlGuHG
-        7m8Idmr4OqPhOavNPvrUsvcKGzYFsNnACCgSFVwJevySUo7bKiO0JyTUKKq2xUa3PDk4mNXo+XuU
-        uOvapLPT5LAA9f/PgarPlbKlj/pVtOud8Vori95lvhbVcMHo3uTxOAOVGq4H5qe2QXtOFzp2+yMl
-        KN1pIVtbb+eqWqpjxl1gIDwTHfMSk5ukc/2O7a0i9hUtzzZQNSNnsbGR8PAikl1otcI25bYpdOr8
-        5TP/HppFQTM4VFqn6ZFblIcaEMx0O/ZwwR8PSOQZpcCFiyE4/qTUAH2x1gvaOgSTgELFjVEm86fX
-        JghNrQyhFhvQo/ntt1zU+jr7bnp4cSqM1vqde+CYVgHttkGjND9F1rLwlS/re0eODjJWKxJK6RjP
-        3fhed0QIe60p/iub8S/635JUjjw2U79/1Qh4uAhZh9IZKJwvgGtrVbB8McApGRZAbzJGCA6MplGz
-        XQrNLeEb6NkJ38LduAkVJk+aeUQkK5kTqCYi6fcZlCFkLbK8yJ7pr3yPBUWn55Xb7OkugAl+Yuha
-        ytBeoy7IOpWCHIL5OWMNEhq7JgkPoAPexheD6jSBPzz+vyZsEy8g43+2tLEbwngznFZzXa87DZ7c
-        S2FFYCaAm26bXHcrPHuWkUQLTlW5D4ngQSz1Dm7I0g65NZ27vfNTMNONIR/X26QnmOch/4Dn6Ygi
-        yXWMNt+SDs/b4VQnXmIUXh0jVLfl7C5ioEqxH6HKaJGBLELQpict7G4wK92vnAe4eE1B7IZ8jtMR
-        3nU1euvvKJNluvl5/tB05xjIDt/ALRyYNy/Tz44mfXxH8FERsavdzWbFi9p+e5bh6t9i8M1v4+9e
-        CIymQdlj2yDPuf8eBigT1Q2X6rEWUK/EDeVZTE8w0007eYPq0XnTPxKIjzqDVVGe+h5vZgZ9t2vA
-        XWi+YY/8chikwzTvXnr/qbDPlT6vNRgmtL8DyH483SrB339Buld8h5C8TaCrHsaTOSNqYYTmIQaZ
-        +EXEekxUEyzbNjumXyoavifpIYodT7pBpEhw/Oi3NYnfsAPWfdCa1ayBLWHrETU1FRY/XXaOVrtK
-        aoJKiDRpJeZjNI+HROHUXy/9geAlNYRUu6G6zsq2vq30QshIV54oy9eYAZE0X1C9YqrunDSe7Iho
-        1bp31+SH180K8ulLTJDHKvdHUGVufAGB9E1+R6LnNnptoe+76FYXdh8OgwvrTXgbmDGduQhaAouo
-        Bvkq1+MzvZC9Ks2wpW3hsb265ZmZ3pv+TBRhj3h420roUtmKJ7cSHOo1H/k+3ac17Q0XfyBX8yT0
-        cNDpElriDWMhRkf/os8JPQ5artFrPW/ZLEGh76sqZQNAAZfKZVLIJbz1GXFVTCyPIf9KTSo7YKFc
-        rN6F2WHoNPaceBRScTYbzVT1pmg5J7txOtYxSDLPL8vGTWGeo4CWYs1GBpk3FrW4eNS/KEBEduvj
-        H0obL7HkBizdiBJ3vtGET+CO1fTjGYFkB9DiYxesGatI6Z6HRm6leoPpS+7/i69TF6VN8A4wNNe7
-        PHJEDr1JRMxPapmGX65YnlwOZ05xBtJTGsgGbyZMj+Mu8Vlrv8WffiBQvIM8AnhBha7sungYal+u
-        y4UnCDK3WeCGNQaaklHxP0KDAQuJvvVZGN/iPMp2v1TA3oTw2CegyrRZLQLP9/8zhxglZjdp6s3j
-        uwl1O+uosk0+JU4ZdhWPpIz2JTxFtZPgr2BOcE+iRk1AzDeWeZOJblCBDikBCORfJ3Mk5fzbS97W
-        Wm1Q16NZhmqyiVn7rbvGFaFNeIzvIdgxDvtgo0/rVkBj9C0mBzOQMJWXrrUiu8Uh4wnATqcX8I87
-        hEBmWu4hwoJD6gsFtC0bU8afMAFLpuDVG6nSlXAUrgIcFIjFqQv7cXYbcP/NDqqgSinUjWIv9tmz
-        wjA4tg/sWiJ67hCuY4HswvfyV0SuJf0l9vh034kmoHhYR9Fmui9iDkgxwfm20fIBsmimDezwUUam
-        5EUwEVCY83wrVuOYzuiTRkKVn/VuGPqlczL5eBAWSsoGQc6ooT+V/Cn7g1ZBG5E481h7jZTJCeFV
-        wU0h8y9oa4ONfNsv0cBdpNUIt2NeASKfh9Wh1/8XLH86duz/kXdV7I6tP5gv/bxM60aPzfT1oXQi
-        TioU8yD+ac2DGHwu9sA/jCy8AyB+IP8vH8BQA5LHdxs8arDcAgnfL2A0IDGWgRzolcj6AF6ov8id
-        AT2u+5Qr9cfCgrFYnByt3WkyfIIqjufhwOgrwg3I1T5r4reDB5nbdhDYBWXyNEcoi7JzTXtyoi0c
-        wR7aOkkIeUZzrOllVxBZgK1008GbxfFRWwjcQybhHfq9owoMzTFhk3779afIdmMzenrjAc4XtDmo
-        24Ht83hOLS60SdK9i2fQMf5EoTAgTOxLzyik6O6fa0aXQkeCDANcOGESqVPIWIdqQE9eWGxNxNtK
-        Vbg311nlmtLPSySOKLL/ABgBTHWz/p8p/gfuO4S61gOWOxGA7GBEQNuQjOwBYaQOC3TZuXdX3BhO
-        FoQQpE4cKgBg0EaZT7/c2kBs5y7uwmtt1i2N9H9RaV0kxHIap/R3aICK0c7T3wIEfkvEkxJME0cP
-        PGTknSYLphltLy4iilGBLki8x+2y93VsPEXlBc6Ej8K3RD2/WXwu0IhsAyubz/TYeA0sZAnl6Mok
-        f0OxkA393/H9zXI+rpHc7MeTNvMK9nuyh/q8W5mPHHpkUmR/nPpuSvotWJRiQ5a5RsxuQxaDKcAT
-        blCi/mpieDXnsrU6wPiwmA5UqN3QC/k2N8sC8KDHVoQF6G4Bxo3B9vN+VtkaANJfebF3McUAum77
-        3d7nPFurUf4oDcfMCkUv/XWYm9rdc8XP/dIGKAgFLL0xXt57tcoHpYacsFi54hCazrHiNy4khjYi
-        RoC+Y8x/d0bd3nepjnhfRlm/CypSrQaZ2FMxhHQRyxvxwO4+0wNdi8R1wENWXS9jaM08GNuw12KD
-        OHlBicpyTAFbTBh00GpBWpJ0d5GvbN2qfsmx3LgUHHdq324s10PUW1iqmszvxm3t1asN1DWXFxWI
-        +cbPuPDQuCpJVCy4qgToL1I3EYhMPFPJy8KQojAZ+NGrQx7kh0NvhNYn6qbc20rEKIqSeMKAlEzV
-        emmfiy6pLde4NvLOD3IUcd6GEboPCTgvJfaTRKMhtjGEpy1ylr5DlWQ4elH5IwsItnn6R+3aZMQb
-        L6aep+Mdr3KLYVSG/TFcFA6DCGklUE8IoLn2kcUVfdNM0LpjkHq6cgaoDXTsIRu21pr6cgA8cA9t
-        aPePl8OGChHVmNd0uaVufuZQuJAyhcEatFQpW43jq65bg2IAzhGdUMDaBv/HpdRtcr+gEarRgR6I
-        Z6P39QITiwTiGaEIEz78O5ZhQKgYdRU6IwbwiLPK5KsNb+JFOcbxReEargtX8TLXG4P+Ir6M9oph
-        QEMQLAFB05+2bE5RY2anERFL9Bj7+JSjZepG+8CQq2zgStT80ocA2mngl/9Ab6Dwyrz/fmFUa8+1
-        NsQmNK3dYmGEEHU47OJ1QfTnHci8JdH2rEPZeLGso3HdwPO5mwt5++oIerVaYo6sPY5zEPU11hte
-        OmmM0Pz1QeEjG9P86A4TQyJNUmXc/QNM8PDuaKqP0l2C4AHEd0zjRHzdAoRdZvl+DN/jqF1kB+Gr
-        GchJdNCDRaN+GMQGk/0/txhIGqj2hiSCpVzQUk5qFfP2L9VXbSW6AoopRecMLcE9SWNfk0/74nYh
-        cY99u62vdbBF+eCKJaIXu0foJFUBdlh/HDeQVOujOxLZTT5GWBZhETjpSVhIxt4c9WeOo9rS6xCD
-        RjLaQmGOnhdWvwVmkVGMXiSd1VRI+lg8mw7GLB4h3lrIrXGaL/uxRVJgzu+C2/BM1pU8elQrJvDs
-        YNOLzZX4OGEoYa8U8RZGPcUDoc7UwECj3ip4dqgb+dutlrHIpQ9NqtCc/cQYongJo4Fjejw+xW+s
-        pntv6UHP2HVqk36HOjNk/PDBXySOPzPqmRfdeHZ1SraNeT9uZIMenCvdYthQcAJcTfMCoyqJVxyA
-        Rvvb5xVcg/WZpBypu6NgDAHEg6C+ffY2+E2JqK30HxnGzuiVZGPNKhlZK3KQhVbD1YuZKRSye3g1
-        JRsWbMy0Ycr65pZ0D56ucK4ezpF9CcQ06KQK4E5SZtoEyVxrESZhl2fL8aVzH5jWgs2uuB709e3s
-        fLjqjJvHGDBTNU1oMLF5FewkvpEQ/1+xPkvmqHVvd/Ags92bR/uXFNv7W3gIef/Y6BC9joIr/9WE
-        sET96O5tAPmnWUqm4+xAlVNZYwDUuIOgI3M0Rd3bNdYwALa6XmNwhD7AocIJOzHZmo8HigoRvtpI
-        IIKWUuVxZ23QKCwm4ZZoim6RJT/dqipknt6OTqzCcbGCYtYOZFBfE9+dXp4ahMJNN2Ijk4mBxSkw
-        pcntSrp9QyTa1cUNbqAcTvkvcex5U4pj4X1VRA7nOfG2/kF15L13jYSxURNG8iRhYsp3jT4bx44A
-        CJwuo9Xnx83m2LhwkMUx90WXHExh3vO2fZbw/ZnqgFq+KJgnRrnzWqWZDLYxlr4NzclyaY7rIkMz
-        4KkkYQSsi0Fn5U/tR4OrlecMBkKJMniC14aikmbq9jQdF0yE1lvpu7Di6n93PMDgLfLIrZukYOa7
-        3Jad1yA0cPWXAkbbbQn+vt5welj+UmV7uon+OlNhcmlLLtmXf4c3AAcembENa5bJvzi2azFug9No
-        4c2XITqnREpU8P62wll1VO0acYuKCn95+gY3neCJh+62V6S3T5yv/o6h4lTOP8yfkNN2VSp1A9bh
-        xo5gFNO0Z/VxWjeEk77EZw+8CDy+wOecnyNZKKqEHrhgVhjV7ZiCjy1NKZ0x9gmJpvXhoQyPtfgO
-        GL4XgzgUIHhgDf6rtLVn/TqQCEMcQi/pXKgVdRj8V5Xi5+l9ZAXCajhKNtbilAka/FxphWU3JOmR
-        TG7XvKZnvqf8f9LHpcnsiG2fx86iMElrnbQoWQ747ItRMnMUSLSaXfzJPnK8RVIPKQiQOGizjRO7
-        +wjc0OJ2M3E3WxoaYgwmbvrgN3uDIZqLtEJQNDWDIZwxCaRmqpnx8ourY2p7fVBXeT7Z7rSrBcXI
-        2QWj3pkp8jA+hdK/2FqHmagdfaJyU72l7G2zSnjr8hIyH/bTgKDdl5vg1z2rblOpBBKapnpuJvyt
-        IKKpruKyOcXv7d2y8GUqu5zPJceqvJFqh/pqEXBKRwdwyTv9C3UHkTpfqQd3TKKc5ag7VQ==
-        EOF
         cat >starburst_node/partitions.py <<'EOF'
 
 
@@ -8750,6 +8587,10 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -9166,10 +9007,6 @@ Resources:
         def _literals(texts):
             return ", ".join(quoted(text, "'") for text in texts)
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         mkdir starburst_node/proxy
         cat >starburst_node/proxy/__init__.py <<'EOF'
 
@@ -9499,6 +9336,10 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/service.py <<'EOF'
 
 
@@ -9993,10 +9834,6 @@ Resources:
                 self.end_headers()
                 self.wfile.write(body)
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/relay/service.py <<'EOF'
 
 
@@ -10188,7 +10025,7 @@ Resources:
         from __future__ import annotations
 
         from starburst_node import engines, tables
-        from starburst_node.constants import TRINO_DOWNLOADS
+        from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
         from starburst_node.engines.base import Engine
         from starburst_node.facts import Download
         from starburst_node.settings import TrinoSettings
@@ -10208,7 +10045,8 @@ Resources:
         def trino_package(settings):
             if not settings.presto and (archive := _archive_of_release(settings)):
                 return _chosen(archive, archive.uri, settings.presto_sha256)
-            version = settings.version
+
+            version = 0 if settings.presto else settings.version
             [default] = pinned("trino", "presto.version" if version else "presto.packageUri")
             if not version:
                 return _chosen(default, settings.presto, settings.presto_sha256)
@@ -10224,7 +10062,13 @@ Resources:
 
 
         def _archive_of_release(settings):
-            return engines.class_of(settings.distribution).archive(settings.release)
+            if settings.distribution != "prestodb":
+                return None
+            known = pinned("prestodb", "presto.release")
+            if not settings.release:
+                return known[0]
+            uri = f"{PRESTODB_DOWNLOADS}/{settings.release}/presto-server-{settings.release}.tar.gz"
+            return next((one for one in known if one.uri == uri), Download("presto.release", uri, ""))
 
 
         def alluxio_package(settings):
@@ -10239,6 +10083,10 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
+  NodeScript7J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -10576,10 +10424,6 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
-  NodeScript7K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -10936,6 +10780,10 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -11279,10 +11127,6 @@ Resources:
 
         OPENS = opens("java.lang java.nio java.util sun.nio.ch")
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/limits.py <<'EOF'
 
 
@@ -11617,6 +11461,10 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/metastore.py <<'EOF'
 
 
@@ -11978,10 +11826,6 @@ Resources:
             units = re.sub(r"\\(?:u(....)|(.))", lambda found: found[2] or chr(int(found[1], 16)), value)
             return units.encode("utf-16", "surrogatepass").decode("utf-16")
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/query_log.py <<'EOF'
 
 
@@ -12379,6 +12223,10 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -12815,10 +12663,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioListings.java <<'EOF'
         import java.net.URI;
         import java.util.ArrayList;
@@ -13107,6 +12951,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -13446,10 +13294,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/IcebergLengths.java <<'EOF'
         import com.sun.net.httpserver.HttpServer;
         import java.io.IOException;
@@ -13782,6 +13626,10 @@ Resources:
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/alluxio.py <<'EOF'
 
 
@@ -14190,10 +14038,6 @@ Resources:
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/certificates.py <<'EOF'
 
 
@@ -14462,6 +14306,10 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -15067,10 +14915,6 @@ Resources:
             def addresses(self, mac):
                 return self.get(f"network/interfaces/macs/{mac}/local-ipv4s").split()
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/network.py <<'EOF'
 
 
@@ -15370,6 +15214,10 @@ Resources:
                 except process.ProcessError as error:
                     raise NodeError(f"the rules cannot be checked: {error}") from None
         EOF
+  NodeScript7Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/s3.py <<'EOF'
 
 
@@ -15616,10 +15464,6 @@ Resources:
                 properties.strip(),
             )
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -16126,6 +15970,10 @@ Resources:
             if errors:
                 raise errors[min(errors)]
         EOF
+  NodeScript7R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -16321,10 +16169,6 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
-  NodeScript7S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -16822,6 +16666,10 @@ Resources:
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
                 return status == READY_STATUS
         EOF
+  NodeScript7S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -16878,10 +16726,6 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
-  NodeScript7T:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -17478,7 +17322,7 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript7U:
+  NodeScript7T:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -18192,7 +18036,7 @@ Resources:
             alluxio.abort_uploads(bucket, ABANDONED_AFTER)
             return PollResult("the open uploads", "abort uploads that are older than a day", 3600)
         EOF
-  NodeScript7V:
+  NodeScript7U:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |

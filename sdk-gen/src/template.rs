@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Map, Value, json};
-use starburst_core::template::VERSION;
+use starburst_core::template::{VERSION, releases};
 use starburst_schema::{
     Constraint, DERIVED, DefaultValue, Derived, FIELDS, Field, Format, Kind, Parameter, ParameterEncoding,
     ParameterType, SECTIONS, padded_list,
@@ -269,8 +269,9 @@ fn of_field(field: &Field, parameter: Parameter) -> Value {
         declared["Default"] = match parameter.name {
             "ImageId" | "WorkerImageId" => json!(NEWEST_IMAGE),
             "MetastoreInstanceType" => json!("m5.large"),
-            // The only mode that works with every engine. The plugin always sends the mode.
-            "AlluxioMode" => json!("cluster"),
+            // For manual launches. The plugin always sends these two.
+            "AlluxioMode" => json!("tiered"),
+            "PrestoVersion" => json!(releases::CURRENT.to_string()),
             _ => as_default(kind, &default.unwrap_or_default()),
         };
     }

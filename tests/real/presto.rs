@@ -6,7 +6,7 @@ use anyhow::Result;
 use real_clients::node_packages::{self, Presto};
 use real_clients::tools;
 
-use super::{Program, image};
+use super::{Mode, Program, image};
 
 /// Downloads what a cluster of this engine and its clients need.
 pub fn prepare(engine: Presto) -> Result<()> {
@@ -22,11 +22,14 @@ pub fn prepare(engine: Presto) -> Result<()> {
 pub fn program(base: &Path, engine: Presto) -> Result<Program> {
     let custom = Program::custom(base)?;
     if engine == Presto::Sql {
-        return custom.package("presto", &engine.archive());
+        return custom.mode(Mode::Cluster).package("presto", &engine.archive());
     }
     let mut program = custom.with("presto.distribution", "prestodb").without("presto.packageUri");
     if engine == Presto::Pinned {
-        return Ok(program.without("presto.packageSha256"));
+        return Ok(program
+            .with("presto.release", engine.release())
+            .without("presto.packageSha256")
+            .mode(Mode::Cluster));
     }
     for role in ["coordinator", "worker"] {
         std::fs::remove_file(base.join(role).join("etc/catalog/blackhole.properties"))?;

@@ -18,7 +18,13 @@ async fn mode_switch_previews_restart_and_losses() -> Result<()> {
     both.apply(&named_cluster()).await?;
     for (program, has_masters, words) in [
         (embedded(named_cluster()), false, ["without Alluxio's servers", "mounts, pins", "alluxio://"]),
-        (named_cluster(), true, ["nodes with its servers", "lost: the cached data", "Delta Lake"]),
+        (
+            with(named_cluster(), "/alluxio/mode", json!("cluster")),
+            true,
+            ["nodes with its servers", "lost: the cached data", "Delta Lake"],
+        ),
+        (embedded(named_cluster()), false, ["without Alluxio's servers", "mounts, pins", "alluxio://"]),
+        (named_cluster(), true, ["joins Trino's cache", "nodes with its servers", "lost: the cached data"]),
     ] {
         let output = both.previewed(&program).await?;
         says(&output, &words)?;
@@ -31,6 +37,7 @@ async fn mode_switch_previews_restart_and_losses() -> Result<()> {
         });
         ensure!(has_volume, "the journal's volume was deleted");
     }
+    assert_eq!(both.parameter("AlluxioMode"), "tiered");
     Ok(())
 }
 
@@ -61,6 +68,7 @@ async fn an_engine_without_the_cache_is_known_by_its_package() -> Result<()> {
 async fn embedded_mode_refuses_a_folder_using_alluxio() -> Result<()> {
     let catalog = "connector.name=iceberg\ns3.endpoint=http://127.0.0.1:39999/api/v1/s3\n";
     let (_folder, program) = with_folder(&[("catalog/lake.properties", catalog)])?;
+    let program = with(program, "/presto/disabledGuards", json!(["alluxio-reads"]));
     let mut both = Both::instant().await?;
     assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
     assert_eq!(both.apply(&embedded(program)).await?, Outcome::failed("SB1179"));
@@ -94,13 +102,38 @@ fn on_template(version: &str) -> Json {
     with(named_cluster(), "/stack/templateVersion", json!(version))
 }
 
+fn on_version_6(program: Json) -> Json {
+    with(program, "/stack/templateVersion", json!("6"))
+}
+
+#[tokio::test]
+async fn the_mode_cluster_is_never_chosen_unasked() -> Result<()> {
+    let prestodb = with(named_cluster(), "/presto", json!({ "distribution": "prestodb", "release": "0.287" }));
+    for (program, words) in [
+        (with_package("trino-server-463"), "Trino 463 does not support the default"),
+        (with_package("presto-server-350"), "PrestoSQL 350 does not support the default"),
+        (prestodb, "PrestoDB 0.287 does not support the default"),
+        (with_package("renamed"), "does not show whether the engine supports"),
+    ] {
+        let mut both = Both::instant().await?;
+        says(&both.previewed(&program).await?, &["alluxio.mode", words])?;
+        assert_eq!(both.apply(&program).await?, Outcome::failed("SB1226"));
+        both.apply(&named_cluster()).await?;
+        assert_eq!(both.apply(&program).await?, Outcome::failed("SB1226"));
+        let named = with(program.clone(), "/alluxio/mode", json!("cluster"));
+        assert_eq!(both.apply(&named).await?, Outcome::Done(Action::Update));
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
+    }
+    Ok(())
+}
+
 #[tokio::test]
 async fn a_new_cluster_is_tiered_if_its_engine_and_template_allow_it() -> Result<()> {
     for (program, mode) in [
         (named_cluster(), "tiered"),
         (with_package("trino-server-464"), "tiered"),
-        (with_package("trino-server-463"), "cluster"),
-        (with_package("renamed"), "cluster"),
+        (on_version_6(with_package("trino-server-463")), "cluster"),
+        (on_version_6(with_package("renamed")), "cluster"),
         (on_template("4"), "cluster"),
     ] {
         let mut both = Both::instant().await?;
@@ -135,7 +168,7 @@ async fn a_cluster_keeps_its_mode_without_the_input() -> Result<()> {
 
 #[tokio::test]
 async fn downgrade_falls_back_to_cluster_mode() -> Result<()> {
-    for (next, code) in [(with_package("trino-server-463"), "1180"), (on_template("4"), "1161")] {
+    for (next, code) in [(on_version_6(with_package("trino-server-463")), "1180"), (on_template("4"), "1161")] {
         let mut both = Both::instant().await?;
         both.apply(&named_cluster()).await?;
         says(&format!("{:?}", both.apply(&with(next.clone(), "/alluxio/mode", json!("tiered"))).await?), &[code])?;

@@ -123,8 +123,10 @@ fn a_role_that_an_update_leaves_is_reported() -> Result<()> {
 fn unusable_keys_and_policies_are_refused() -> Result<()> {
     let program = Program::default();
     let exchange = program.with(ENCRYPTION, "AES256").with("presto.exchangeUri", "s3://analytics-data/exchange");
-    let release =
-        |number: u32| exchange.with("presto.packageUri", format!("s3://analytics-data/trino-server-{number}.tar.gz"));
+    let release = |number: u32| {
+        let package = format!("s3://analytics-data/trino-server-{number}.tar.gz");
+        exchange.with("presto.packageUri", package).with("alluxio.mode", "cluster")
+    };
     on_both(|client| {
         client.preview(&release(454))?.refused("use 455 or later")?;
         client.preview(&release(455))?.success()?;

@@ -15,6 +15,7 @@ fn isolated(name: &str) -> Json {
     program["ec2"] =
         json!({ "workerCount": 1, "workerInstanceType": "r5.4xlarge", "coordinatorInstanceType": "r5.4xlarge" });
     program["packages"] = json!({ "mirrorUri": "s3://analytics-data/packages" });
+    program["presto"]["version"] = json!(483);
     program["monitoring"] = json!({ "cloudWatchMetrics": true });
     with(program, "/stack/name", json!(name))
 }

@@ -282,5 +282,6 @@ fn isolated() -> Json {
     inputs["ec2"]["workerInstanceType"] = json!("r5.4xlarge");
     inputs["ec2"]["coordinatorInstanceType"] = json!("r5.4xlarge");
     inputs["packages"] = json!({ "mirrorUri": "s3://analytics-data/packages" });
+    inputs["presto"]["version"] = json!(483);
     inputs
 }

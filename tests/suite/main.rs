@@ -3,6 +3,7 @@
 
 mod access;
 mod alarms;
+mod answers;
 mod assets;
 mod batches;
 mod blue_green;

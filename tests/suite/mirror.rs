@@ -25,28 +25,57 @@ fn fill(both: &Both, list: &str) {
     }
 }
 
+fn on_version_6() -> Json {
+    with(program(), "/stack/templateVersion", json!("6"))
+}
+
+fn rebuilt() -> String {
+    format!("{}  {}\n", "0".repeat(64), releases::file(483))
+}
+
 #[tokio::test]
 async fn a_new_cluster_takes_the_newest_release_that_its_mirror_holds_and_keeps_it() -> Result<()> {
-    let rebuilt = format!("{}  {}\n", "0".repeat(64), releases::file(483));
-    for (list, release) in
-        [(published(476) + &published(483), 483), (published(476), 476), (published(476) + &rebuilt, 476)]
-    {
+    for (program, list, release) in [
+        (program(), published(476) + &published(483), 483),
+        (program(), published(484), 484),
+        (on_version_6(), published(476), 476),
+        (on_version_6(), published(476) + &rebuilt(), 476),
+    ] {
         let mut both = Both::instant().await?;
         fill(&both, &list);
-        let output = both.previewed(&program()).await?;
+        let output = both.previewed(&program).await?;
         ensure!(!output.contains("SB1190"), "{output}");
-        both.apply(&program()).await?;
+        both.apply(&program).await?;
         assert_eq!(both.state()?["presto"]["version"], release, "{list}");
         fill(&both, &published(483));
-        assert_eq!(both.apply(&program()).await?, Outcome::Done(Action::NoOp));
+        assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
+        let upgraded = with(program, "/stack/templateVersion", json!("7"));
+        ensure!(matches!(both.apply(&upgraded).await?, Outcome::Done(_)));
+        assert_eq!(both.parameter("PrestoVersion"), release.to_string());
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_mirror_that_may_lack_the_default_needs_a_named_release() -> Result<()> {
+    let prestodb = with(program(), "/presto", json!({ "distribution": "prestodb" }));
+    for list in [None, Some(published(476)), Some(published(476) + &rebuilt())] {
+        let mut both = Both::instant().await?;
+        list.iter().for_each(|list| fill(&both, list));
+        let why = if list.is_some() { "the mirror lacks" } else { "missing or unreadable" };
+        says(&both.previewed(&program()).await?, &["SB1226", "presto.version", why, "--release 483"])?;
+        says(&both.previewed(&prestodb).await?, &["SB1226", "presto.release", why, "--release 0.296"])?;
+        assert_eq!(both.apply(&program()).await?, Outcome::failed("SB1226"));
+        let named = with(program(), "/presto", json!({ "version": 476 }));
+        assert_eq!(both.apply(&named).await?, Outcome::Done(Action::Create));
     }
     Ok(())
 }
 
 #[tokio::test]
 async fn incomplete_mirror_is_reported() -> Result<()> {
-    let mut both = Both::instant().await?;
-    says(&both.previewed(&program()).await?, &["SB1190", "packages mirror s3://analytics-data/mirror"])?;
+    let (mut both, named) = (Both::instant().await?, with(program(), "/presto", json!({ "version": 483 })));
+    says(&both.previewed(&named).await?, &["SB1190", "packages mirror s3://analytics-data/mirror"])?;
     fill(&both, &published(476));
-    says(&both.previewed(&with(program(), "/presto", json!({ "version": 483 }))).await?, &["SB1190", "--release 483"])
+    says(&both.previewed(&named).await?, &["SB1190", "--release 483"])
 }

@@ -17,6 +17,10 @@ fn prestodb() -> Json {
     with_engine(json!({ "distribution": "prestodb" }))
 }
 
+fn on_version(program: Json, version: &str) -> Json {
+    with(program, "/stack/templateVersion", json!(version))
+}
+
 fn refused(all: &[(u16, &str)]) -> Outcome {
     Outcome::Refused(all.iter().map(|(code, path)| (*code, (*path).to_owned())).collect())
 }
@@ -25,9 +29,11 @@ fn refused(all: &[(u16, &str)]) -> Outcome {
 async fn a_release_gets_the_fastest_mode_that_gives_right_answers() -> Result<()> {
     let renamed = json!({ "distribution": "prestodb", "packageUri": "s3://analytics-data/engine.tar.gz" });
     for (program, mode, warns) in [
-        (prestodb(), "cluster", false),
+        (prestodb(), "tiered", false),
+        (on_version(prestodb(), "6"), "cluster", false),
+        (on_version(with(prestodb(), "/presto/release", json!("0.296")), "6"), "tiered", true),
         (with(prestodb(), "/presto/release", json!("0.298.1")), "tiered", true),
-        (with_engine(renamed.clone()), "cluster", true),
+        (on_version(with_engine(renamed.clone()), "6"), "cluster", true),
         (with(with_engine(renamed), "/alluxio/mode", json!("tiered")), "tiered", true),
     ] {
         let mut both = Both::instant().await?;
@@ -42,13 +48,48 @@ async fn a_release_gets_the_fastest_mode_that_gives_right_answers() -> Result<()
 }
 
 #[tokio::test]
+async fn a_cluster_keeps_its_release_without_the_input() -> Result<()> {
+    let named = |release: &str| with(prestodb(), "/presto/release", json!(release));
+    for (first, release, title) in [
+        (prestodb(), "0.296", "PrestoDB 0.296"),
+        (named("0.298.1"), "0.298.1", "PrestoDB 0.298"),
+        (on_version(prestodb(), "6"), "", "PrestoDB 0.287"),
+    ] {
+        let mut both = Both::instant().await?;
+        both.apply(&first).await?;
+        for workers in [4, 5] {
+            let next = with(on_version(prestodb(), "7"), "/ec2/workerCount", json!(workers));
+            let preview = both.previewed(&next).await?;
+            ensure!(!preview.contains("restarts"), "{preview}");
+            assert_eq!(both.apply(&next).await?, Outcome::Done(Action::Update));
+            assert_eq!(both.parameter("PrestoRelease").as_str().unwrap_or_default(), release);
+            both.refresh().await?;
+            assert_eq!(both.apply(&next).await?, Outcome::Done(Action::NoOp));
+        }
+        let next = with(prestodb(), "/catalogs", json!({ "bench": { "tpch": {} } }));
+        says(&both.previewed(&next).await?, &[title])?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn the_kept_release_decides_what_is_supported() -> Result<()> {
+    let mut both = Both::instant().await?;
+    both.apply(&on_version(prestodb(), "6")).await?;
+    let tiered = with(on_version(prestodb(), "7"), "/alluxio/mode", json!("tiered"));
+    assert_eq!(both.apply(&tiered).await?, Outcome::failed("SB1180"));
+    assert_eq!(both.apply(&with(tiered, "/presto/release", json!("0.296"))).await?, Outcome::Done(Action::Update));
+    Ok(())
+}
+
+#[tokio::test]
 async fn a_change_of_the_distribution_is_a_restart_in_both_directions() -> Result<()> {
     let with_superset = |program| with(program, "/superset", json!({ "enabled": true }));
     let mut both = Both::instant().await?;
     both.apply(&with_superset(named_cluster())).await?;
     for (program, change, version) in [
-        (prestodb(), "from Trino 483 to PrestoDB 0.287", Json::Null),
-        (named_cluster(), "from PrestoDB 0.287 to Trino 483", json!(483)),
+        (prestodb(), "from Trino 483 to PrestoDB 0.296", Json::Null),
+        (named_cluster(), "from PrestoDB 0.296 to Trino 483", json!(483)),
     ] {
         let program = with_superset(program);
         let preview = both.previewed(&program).await?;
@@ -72,7 +113,7 @@ async fn distribution_change_reports_incompatible_settings() -> Result<()> {
     both.apply(&program).await?;
     let next = with(program, "/presto/distribution", json!("prestodb"));
     let words =
-        ["connector.name=hive, which PrestoDB 0.287", "fs.native-s3.enabled, which", "s3.max-connections, which"];
+        ["connector.name=hive, which PrestoDB 0.296", "fs.native-s3.enabled, which", "s3.max-connections, which"];
     says(&both.previewed(&next).await?, &words)?;
     ensure!(!matches!(both.apply(&next).await?, Outcome::Done(_)));
     Ok(())
@@ -82,7 +123,8 @@ async fn distribution_change_reports_incompatible_settings() -> Result<()> {
 async fn a_change_to_trino_names_the_settings_of_prestodb() -> Result<()> {
     let (_folder, program) = with_folder(&[("catalog/old.properties", "connector.name=delta\ncache.enabled=false\n")])?;
     let mut both = Both::instant().await?;
-    both.apply(&with(program.clone(), "/presto/distribution", json!("prestodb"))).await?;
+    let before = with(program.clone(), "/presto/distribution", json!("prestodb"));
+    both.apply(&with(before, "/presto/release", json!("0.288"))).await?;
     says(&both.previewed(&program).await?, &["connector.name=delta, which Trino 483", "cache.enabled, which"])
 }
 
@@ -91,7 +133,7 @@ async fn a_change_of_catalogs_replaces_the_nodes() -> Result<()> {
     let mut both = Both::instant().await?;
     both.apply(&prestodb()).await?;
     let next = with(prestodb(), "/catalogs", json!({ "bench": { "tpch": {} } }));
-    says(&both.previewed(&next).await?, &["PrestoDB 0.287 reads catalogs only when it starts"])
+    says(&both.previewed(&next).await?, &["PrestoDB 0.296 reads catalogs only when it starts"])
 }
 
 #[tokio::test]
@@ -99,6 +141,7 @@ async fn unsupported_features_are_refused_together() -> Result<()> {
     let mut program = with(prestodb(), "/alluxio/mode", json!("tiered"));
     program["presto"]["exchangeUri"] = json!("s3://analytics-data/exchange");
     program["presto"]["version"] = json!(483);
+    program["presto"]["release"] = json!("0.287");
     program["catalogs"] = json!({
         "lake": { "iceberg": { "metastore": "https://rest.example.com" } },
         "shop": { "mysql": { "host": "db.example.com", "userName": "presto", "tls": "verify" } },
@@ -152,7 +195,7 @@ async fn wrong_results_of_delta_tables_are_reported_by_release() -> Result<()> {
         ("0.297", &by_name, [true, true]),
         ("0.298", &typed, [true, false]),
     ] {
-        let preview = both.previewed(&with_catalog(release, catalog)).await?;
+        let preview = both.previewed(&on_version(with_catalog(release, catalog), "6")).await?;
         let found = ["prestodb/presto#27435", "prestodb/presto#27483"].map(|issue| preview.contains(issue));
         assert_eq!(found, expected, "{release}: {preview}");
     }
@@ -171,7 +214,7 @@ async fn every_iceberg_catalog_that_can_lose_commits_is_reported() -> Result<()>
         (on_prestodb(json!({ "properties": { "hive.metastore": "glue" } })), true),
         (on_prestodb(json!({ "properties": { "iceberg.catalog.type": "HIVE", "hive.metastore": "glue" } })), true),
         (with_catalog("0.297", &json!({ "hive": {} })), false),
-        (with(in_hive.clone(), "/presto", prestosql), true),
+        (with(with(in_hive.clone(), "/presto", prestosql), "/alluxio/mode", json!("cluster")), true),
         (in_hive, false),
     ] {
         let preview = both.previewed(&program).await?;
@@ -182,8 +225,10 @@ async fn every_iceberg_catalog_that_can_lose_commits_is_reported() -> Result<()>
 
 #[tokio::test]
 async fn the_preview_explains_the_cache_switch_of_prestodb() -> Result<()> {
-    let hive =
-        |release: &str, properties: Json| with_catalog(release, &json!({ "hive": { "properties": properties } }));
+    let hive = |release: &str, properties: Json| {
+        let catalog = json!({ "hive": { "metastore": "glue", "properties": properties } });
+        with(with_catalog(release, &catalog), "/hiveMetastore/type", json!("none"))
+    };
     let mut both = Both::instant().await?;
     let of_trino = hive("0.296", json!({ "fs.cache.enabled": "false" }));
     says(&both.previewed(&of_trino).await?, &["set cache.enabled to false"])?;

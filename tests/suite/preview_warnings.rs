@@ -33,6 +33,7 @@ async fn the_folder_of_a_single_trino_is_corrected_with_a_warning() -> Result<()
         ("jvm.config", "-Xmx2G\n-agentpath:/usr/lib/trino/bin/libjvmkill.so\n"),
         ("catalog/lake.properties", "connector.name=delta_lake\ns3.endpoint=http://127.0.0.1:39999/api/v1/s3\n"),
     ])?;
+    let program = with(program, "/presto/disabledGuards", json!(["alluxio-reads"]));
     let mut both = Both::instant().await?;
     says(
         &both.previewed(&program).await?,
@@ -101,10 +102,10 @@ async fn older_template_warns_until_upgraded() -> Result<()> {
         for (pointer, value, times) in [
             ("/ec2/workerCount", json!(3), 1),
             ("/ec2/workerCount", json!(4), 1),
-            ("/stack/templateVersion", json!("6"), 0),
+            ("/stack/templateVersion", json!("7"), 0),
         ] {
             let output = both.previewed(&with(program.clone(), pointer, value)).await?;
-            assert_eq!(output.matches("that version 6 fixes").count(), times, "{output}");
+            assert_eq!(output.matches("that version 7 fixes").count(), times, "{output}");
         }
     }
     Ok(())
@@ -184,11 +185,12 @@ async fn long_drain_timeout_warns_on_coordinator_replacement() -> Result<()> {
     Ok(())
 }
 
+/// `answers.rs` has the versions whose nodes avoid some of them.
 #[tokio::test]
 async fn known_trino_bugs_are_reported_once() -> Result<()> {
     let of = |connector: &str, release: u32| {
         let program = with(named_cluster(), "/catalogs", json!({ "lake": { connector: { "metastore": "glue" } } }));
-        with(program, "/presto", json!({ "version": release }))
+        with(with(program, "/presto", json!({ "version": release })), "/stack/templateVersion", json!("6"))
     };
     let retrying = |program| with(program, "/presto/exchangeUri", json!("s3://analytics-data/exchange"));
     let mut both = Both::instant().await?;
@@ -256,7 +258,7 @@ async fn version_5_warns_of_a_current_image() -> Result<()> {
         &output,
         &["fail every query", "its old database", "encryption", "number of coordinators", "Alluxio journal"],
     )?;
-    says(&output, &["SB1173", "current image", "reset every connection", "use `6` to upgrade"])
+    says(&output, &["SB1173", "current image", "reset every connection", "use `7` to upgrade"])
 }
 
 #[test]

@@ -49,6 +49,7 @@ async fn every_node_volume_and_endpoint_of_the_stack_counts() -> Result<()> {
     });
     program["network"]["vpcEndpoints"] = json!("all");
     program["packages"] = json!({ "mirrorUri": format!("s3://{}/packages", seed::BUCKET) });
+    program["presto"]["version"] = json!(483);
     program["hiveMetastore"] = json!({ "type": "standalone" });
     program["superset"] = json!({ "enabled": true });
     let output = Both::instant().await?.previewed(&program).await?;

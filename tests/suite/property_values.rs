@@ -48,7 +48,7 @@ fn expect_file(program: &Program, file: &str, rows: &[(&str, Expected)]) -> Resu
 }
 
 fn prestodb() -> Program {
-    cluster().with("presto.distribution", "prestodb")
+    cluster().with("presto.distribution", "prestodb").with("presto.release", "0.287").with("alluxio.mode", "cluster")
 }
 
 #[test]
@@ -87,8 +87,7 @@ fn prestodb_has_its_own_rules() -> Result<()> {
         (json!({ "query.max-memory-per-node": "10GB" }), Refused("query.max-total-memory-per-node (20480 MiB)")),
         (json!({ "query.max-memory-per-node": "10GB", "query.max-total-memory-per-node": "12GB" }), Accepted),
     ];
-    let program = cluster().with("presto.distribution", "prestodb");
-    expect_all(&program, &rows.map(|(properties, expected)| ("properties", properties, expected)))
+    expect_all(&prestodb(), &rows.map(|(properties, expected)| ("properties", properties, expected)))
 }
 
 #[test]
@@ -104,7 +103,7 @@ fn properties_fit_the_role_its_memory_and_each_other() -> Result<()> {
             ("workerProperties", per_node("70%"), Accepted),
             ("workerProperties", per_node("75%"), Refused("workers do not start")),
             ("properties", spill.clone(), Refused("which only workers have")),
-            ("workerProperties", spill, Accepted),
+            ("workerProperties", spill, Refused("every join fails")),
             ("properties", json!({ "spill-enabled": "true" }), Warning("fail each query that spills")),
             ("properties", json!({ "scheduler.http-client.idle-timeout": "1m" }), Refused("workers do not start with")),
             ("properties", json!({ "query.max-memory": "9GB", "query.max-total-memory": "8GB" }), Refused("SB1224")),

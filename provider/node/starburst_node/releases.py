@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from starburst_node import engines, tables
-from starburst_node.constants import TRINO_DOWNLOADS
+from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Download
 from starburst_node.settings import TrinoSettings
@@ -23,7 +23,8 @@ def _chosen(default: Download, uri: str, sha256: str) -> Download:
 def trino_package(settings: TrinoSettings) -> Download:
     if not settings.presto and (archive := _archive_of_release(settings)):
         return _chosen(archive, archive.uri, settings.presto_sha256)
-    version = settings.version
+    # The template has a default for the version, so a package of the user wins.
+    version = 0 if settings.presto else settings.version
     [default] = pinned("trino", "presto.version" if version else "presto.packageUri")
     if not version:
         return _chosen(default, settings.presto, settings.presto_sha256)
@@ -39,7 +40,13 @@ def is_trino_package_chosen(settings: TrinoSettings) -> bool:
 
 
 def _archive_of_release(settings: TrinoSettings) -> Download | None:
-    return engines.class_of(settings.distribution).archive(settings.release)
+    if settings.distribution != "prestodb":
+        return None
+    known = pinned("prestodb", "presto.release")
+    if not settings.release:
+        return known[0]
+    uri = f"{PRESTODB_DOWNLOADS}/{settings.release}/presto-server-{settings.release}.tar.gz"
+    return next((one for one in known if one.uri == uri), Download("presto.release", uri, ""))
 
 
 def alluxio_package(settings: TrinoSettings) -> Download:

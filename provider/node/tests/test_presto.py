@@ -21,8 +21,15 @@ class Presto(unittest.TestCase):
         settings = replace(COORDINATOR, distribution="trino")
         self.assertRaisesRegex(NodeError, "is trino, but the package contains PrestoDB", PRESTODB.check, settings)
 
-    def test_only_the_pinned_release_has_a_checksum(self):
-        for release, name, is_pinned in [("", "0.287", True), ("0.287", "0.287", True), ("0.298.1", "0.298.1", False)]:
+    def test_the_default_of_the_version_does_not_replace_another_engine(self):
+        own = "s3://bucket/engine.tar.gz"
+        self.assertEqual(releases.trino_package(replace(COORDINATOR, version=483, presto=own)).uri, own)
+        prestodb = replace(COORDINATOR, version=483, distribution="prestodb", release="0.296")
+        self.assertEqual(releases.trino_package(prestodb).name, "presto-server-0.296.tar.gz")
+
+    def test_only_the_pinned_releases_have_a_checksum(self):
+        pinned = [("", "0.287", True), ("0.287", "0.287", True), ("0.296", "0.296", True)]
+        for release, name, is_pinned in [*pinned, ("0.298.1", "0.298.1", False)]:
             package = releases.trino_package(replace(COORDINATOR, distribution="prestodb", release=release))
             self.assertEqual((package.name, bool(package.sha256)), (f"presto-server-{name}.tar.gz", is_pinned))
 

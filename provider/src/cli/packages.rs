@@ -41,7 +41,7 @@ pub struct MirrorArguments {
     /// the package is checked.
     #[arg(long = "package", value_name = "URI")]
     packages: Vec<String>,
-    /// Release to copy, such as 483 for Trino or 0.287 for PrestoDB; can be given several times. By default the releases
+    /// Release to copy, such as 483 for Trino or 0.296 for PrestoDB; can be given several times. By default the releases
     /// of Trino that new and older clusters install.
     #[arg(long = "release", value_name = "NUMBER", conflicts_with = "without_defaults", value_parser = parse_release)]
     releases: Vec<MirrorFile>,
@@ -251,8 +251,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_pinned_release_of_prestodb_has_a_checksum() {
-        assert!(parse_release(prestodb::DEFAULT).is_ok_and(|file| file.sha256.is_some()));
+    fn only_the_pinned_releases_of_prestodb_have_a_checksum() {
+        for release in [prestodb::DEFAULT, prestodb::CURRENT] {
+            assert!(parse_release(release).is_ok_and(|file| file.sha256.is_some()), "{release}");
+        }
         let newer = parse_release("0.298.1").expect("a release");
         assert!(
             newer.sha256.is_none()

@@ -7,6 +7,7 @@ use serde_json::json;
 use starburst_core::cluster::status::{self, Availability, Node, Summary};
 use starburst_core::failure::Client;
 use starburst_core::ports::currency_prefix;
+use starburst_core::template::VERSION;
 use starburst_schema::node_groups::{COORDINATORS, WORKERS};
 
 use super::aws_options::AwsOptions;
@@ -133,9 +134,14 @@ fn describe(cluster: &status::Status) -> String {
     let problems = problems.iter().map(|problem| ("problem", Some(problem.clone())));
     let images =
         cluster.image_age_seconds.iter().map(|(id, seconds)| ("image", Some(format!("{id}, {} old", age(*seconds)))));
+    let bugs = cluster.template_bugs.iter().map(|bug| ("bug", Some((*bug).to_owned())));
+    let upgrade = (!cluster.template_bugs.is_empty())
+        .then(|| format!("version {VERSION} of the template fixes these bugs: set stack.templateVersion to {VERSION}"));
     let lines = facts
         .into_iter()
         .chain(images)
+        .chain(bugs)
+        .chain([("upgrade", upgrade)])
         .chain(problems)
         .filter_map(|(label, text)| Some(format!("\n{label:<12} {}", printable(&text?))));
     format!("{nodes}\n{}", lines.collect::<String>())

@@ -49,6 +49,7 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Alarms => "The alarms miss some outages",
         NoteTopic::Cost => "What the cluster costs",
         NoteTopic::NoCatalog => "The cluster has no catalog",
+        NoteTopic::EngineBugs => "Known bugs of this release of Trino",
         NoteTopic::DefaultTags => "Default tags of the provider",
         NoteTopic::LaunchTags => "Tags of the nodes",
         NoteTopic::ChangeSet => "What CloudFormation will do",

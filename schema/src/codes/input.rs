@@ -1,6 +1,7 @@
 //! SB1…: problems with the inputs, reported before any mutating call.
 
 mod access;
+mod answers;
 mod aws;
 mod blue_green;
 mod cache;
@@ -12,6 +13,7 @@ mod values;
 use super::Code;
 
 pub use access::*;
+pub use answers::*;
 pub use aws::*;
 pub use blue_green::*;
 pub use cache::*;
@@ -197,4 +199,7 @@ pub static CODES: &[&Code] = &[
     &WRONG_PROPERTY_VALUE,
     &PROPERTIES_CONFLICT,
     &ALL_DATABASES,
+    &CHOICE_NEEDED,
+    &WRONG_ANSWERS,
+    &GUARD_DISABLED,
 ];

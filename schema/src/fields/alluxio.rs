@@ -15,7 +15,8 @@ pub static MODE: Field = Field::new("alluxio.mode", Kind::Choice(&["tiered", "cl
     .doc(
         "Where the cache runs: `embedded` in the engine, from Trino 464 and PrestoDB 0.288 on, `cluster` in Alluxio's \
          servers, and `tiered` in both, with Alluxio holding the folders of `alluxio.preload`. If unset, a new cluster \
-         gets `tiered` if its engine supports it and otherwise `cluster`, and then keeps that mode.",
+         gets `tiered`, and must name its mode if its engine is not known to support that. A cluster keeps its mode if \
+         you remove the input, except that `embedded` becomes `tiered`.",
     )
     .example("\"tiered\"");
 

@@ -221,7 +221,10 @@ pub static RELEASE: Field = Field::new("presto.release", Kind::Text)
     .node_setting("release", QUERY_NODES)
     .effect(Effect::Restart)
     .parameter(Parameter::text("PrestoRelease").fixed())
-    .doc("PrestoDB release to install, if `presto.distribution` is `prestodb`. If unset, nodes install 0.287.")
+    .doc(
+        "PrestoDB release to install, if `presto.distribution` is `prestodb`. If unset, a new cluster gets 0.296, and \
+         then keeps that release.",
+    )
     .example("\"0.296\"");
 
 /// `presto.version`.
@@ -233,7 +236,7 @@ pub static VERSION: Field = Field::new("presto.version", Kind::Integer)
     .computed()
     .doc(
         "Trino release to install. For other engines, see `presto.distribution` and `presto.packageUri`. If unset, a \
-         new cluster gets 483, or a release available in `packages.mirrorUri`, and then keeps that release. \
+         new cluster gets 483, or a later release if `packages.mirrorUri` has only that, and then keeps its release. \
          To upgrade without an outage, see `ec2.rollingUpdate.strategy`.",
     )
     .example("483");
@@ -258,24 +261,40 @@ pub static PACKAGE_SHA256: Field = Field::new("presto.packageSha256", Kind::Text
     .parameter(Parameter::text("PrestoPackageSha256"))
     .doc(
         "SHA-256 of the engine's archive, in hexadecimal. Nodes check it before they install the archive. If unset, \
-         nodes check only Trino 476, 483 and 484, and PrestoDB 0.287.",
+         nodes check only Trino 476, 483 and 484, and PrestoDB 0.287 and 0.296.",
     )
     .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
-/// The guards that nodes add to the engine.
-pub const GUARDS: &[&str] = &[
-    "cache-keys",
-    "optimizer-rules",
-    "hive-columns",
-    "table-folders",
-    "repeated-commits",
-    "deletion-vectors",
-    "iceberg-commits",
-    "transactional-tables",
-    "hive-buckets",
-    "alluxio-reads",
-    "block-ids",
+/// The guards that nodes add to the engine, each with what can go wrong without it.
+pub const GUARD_RISKS: [(&str, &str); 11] = [
+    (
+        "cache-keys",
+        "caches confuse equal paths in different buckets, so a query can read or delete another table's files",
+    ),
+    ("optimizer-rules", "IN with a NULL in its list can match wrong rows, and FULL JOIN can lose a row"),
+    ("hive-columns", "after DROP COLUMN or RENAME COLUMN, a Hive table can show NULL or another column's values"),
+    (
+        "table-folders",
+        "a new Iceberg table can take another table's folder, and dropping it deletes that table's files",
+    ),
+    ("repeated-commits", "with task retries, a write to an Iceberg table can add its rows twice"),
+    ("deletion-vectors", "a write to a Delta Lake table with deletion vectors can lose, keep or double rows"),
+    ("iceberg-commits", "PrestoDB and PrestoSQL can lose one of two concurrent commits to an Iceberg table"),
+    ("transactional-tables", "PrestoDB shows transactional (ACID) Hive tables as empty"),
+    ("hive-buckets", "other engines miss rows that PrestoDB inserts into a table with bucketing_version=2"),
+    ("alluxio-reads", "a catalog that sends its requests to Alluxio's S3 interface can read outdated or mixed data"),
+    ("block-ids", "Alluxio's master can use a block's ID again, so a file can show another file's data"),
 ];
+
+/// The names of [`GUARD_RISKS`].
+const GUARDS: &[&str] = &{
+    let (mut names, mut at) = ([""; GUARD_RISKS.len()], 0);
+    while at < names.len() {
+        names[at] = GUARD_RISKS[at].0;
+        at += 1;
+    }
+    names
+};
 
 /// `presto.disabledGuards`.
 pub static DISABLED_GUARDS: Field = Field::new("presto.disabledGuards", Kind::Set)

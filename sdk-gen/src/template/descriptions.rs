@@ -117,8 +117,13 @@ const OVERRIDES: &[(&str, &str)] = &[
     ),
     (
         "PrestoVersion",
-        "Trino release to install, such as 483. For other distributions and builds, use `PrestoPackageURI` instead. \
-         Default: 476.",
+        "Trino release to install, unless `PrestoDistribution` or `PrestoPackageURI` selects another engine or build. \
+         If empty, nodes install 476.",
+    ),
+    (
+        "PrestoRelease",
+        "PrestoDB release to install, such as 0.296, if `PrestoDistribution` is `prestodb`. If empty, nodes install \
+         0.287, which needs the `AlluxioMode` `cluster`.",
     ),
     (
         "OidcScopes",
@@ -142,9 +147,9 @@ const OVERRIDES: &[(&str, &str)] = &[
     ),
     (
         "AlluxioMode",
-        "Where the cache runs: `embedded` in Trino 464 or later, `cluster` in Alluxio's servers, and `tiered` in both, \
-         with Alluxio holding the folders of `AlluxioPreload`. The default, `cluster`, works with every engine, but \
-         allows no blue/green update.",
+        "Where the cache runs: `embedded` in the engine, from Trino 464 and PrestoDB 0.288 on, `cluster` in Alluxio's \
+         servers, and `tiered` in both, with Alluxio holding the folders of `AlluxioPreload`. `cluster` works with \
+         every engine, but allows no blue/green update.",
     ),
     (
         "AlluxioS3RootMount",

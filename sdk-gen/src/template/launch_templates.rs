@@ -73,7 +73,8 @@ fn settings(group: &NodeGroup, computed: &[&Setting]) -> Result<String> {
     let mut names = BTreeSet::new();
     all.map(|(name, reference)| {
         ensure!(names.insert(name), "the {} gets the setting {name} twice", group.name);
-        Ok(format!("{name}=${{{reference}}}\n"))
+        let values = Vec::from_iter(reference.split(' ').map(|one| format!("${{{one}}}")));
+        Ok(format!("{name}={}\n", values.join(",")))
     })
     .collect()
 }

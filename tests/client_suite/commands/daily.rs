@@ -70,7 +70,7 @@ impl Aws {
 async fn list_and_status_show_a_thousand_workers() -> Result<()> {
     let aws = Aws::with_cluster(1000).await?;
     let listed = aws.json("list").await?;
-    assert_eq!(json!([listed[0]["name"], listed[0]["engine"], listed[0]["workers"]]), json!([NAME, "Trino 476", 1000]));
+    assert_eq!(json!([listed[0]["name"], listed[0]["engine"], listed[0]["workers"]]), json!([NAME, "Trino 483", 1000]));
     let status = aws.json("status large").await?;
     assert_eq!(aws.count("DescribeInstances"), 2);
     let nodes = status["nodes"].as_array().context("nodes")?;

@@ -132,6 +132,19 @@ async fn list_works_without_the_nodes_reports() -> Result<()> {
     Ok(())
 }
 
+#[test(flavor = "multi_thread")]
+async fn status_names_the_wrong_answers_of_an_older_template() -> Result<()> {
+    let program = Program::default().with("catalogs.lake.iceberg.metastore", "glue");
+    for (version, is_old) in [("6", true), ("7", false)] {
+        let aws = cluster(&program.with("stack.templateVersion", version)).await?;
+        let shown = aws.run(&["status", STACK, "--check"]).await?.success()?.stdout;
+        let words = ["caches confuse", "count(DISTINCT)", "another table's folder", "set stack.templateVersion to 7"];
+        assert_eq!(words.map(|word| shown.contains(word)), [is_old; 4], "{shown}");
+        ensure!(shown.contains("Trino 483") && !shown.contains("DROP COLUMN"), "{shown}");
+    }
+    Ok(())
+}
+
 #[test]
 fn status_has_the_previews_cost() -> Result<()> {
     let mut client = starburst_tests::support::deployment::Tool::TerraformBench.start()?;

@@ -45,7 +45,10 @@ impl Presto {
     pub fn add_to_mirror(self) -> Result<()> {
         let mut packages = pins::read(&pins::of_nodes("pyhive"))?;
         match self {
-            Self::Pinned => packages.extend(pins::read(&pins::of_nodes("prestodb"))?),
+            Self::Pinned => {
+                let published = pins::read(&pins::of_nodes("prestodb"))?;
+                packages.extend(published.into_iter().filter(|package| package.file() == self.archive()));
+            }
             Self::Sql => packages.push(pinned(&self.archive())?),
             Self::Assembled => {
                 let list = place::pins().join("java/prestodb-0.296.txt");

@@ -90,6 +90,7 @@ async fn inputs_unsupported_by_the_engine_are_refused() -> Result<()> {
     ] {
         let package = format!("https://packages.example/presto-server-{release}.tar.gz");
         let program = with(named_cluster(), "/presto", json!({ input: value, "packageUri": package }));
+        let program = with(program, "/alluxio/mode", json!("cluster"));
         // `current: false` selects the bundled template too.
         for program in [with(program.clone(), "/stack/template", json!({ "current": false })), program] {
             let outcome = refused
@@ -104,6 +105,7 @@ async fn inputs_unsupported_by_the_engine_are_refused() -> Result<()> {
 async fn isolated_subnet_reports_unreachable_services() -> Result<()> {
     let mut program = with(secured(), "/network/subnetId", json!(seed::ISOLATED_SUBNET));
     program["packages"] = json!({ "mirrorUri": "s3://analytics-data/packages" });
+    program["presto"]["version"] = json!(483);
     program["ec2"] =
         json!({ "workerCount": 1, "workerInstanceType": "r5.4xlarge", "coordinatorInstanceType": "r5.4xlarge" });
     let mut both = Both::instant().await?;

@@ -105,9 +105,13 @@ async fn an_unchecked_switch_gets_a_warning() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_upgrade_from_version_5_has_an_outage() -> Result<()> {
+async fn an_upgrade_from_version_5_or_6_has_an_outage() -> Result<()> {
     let of = |version: &str| with(upgraded(&old(), 476), "/stack/templateVersion", json!(version));
-    says(&preview(&of("5"), &of("6")).await?, &["SB1208", "differ only in the node program", "the cluster is down"])
+    for (before, after) in [("5", "6"), ("6", "7")] {
+        let shown = preview(&of(before), &of(after)).await?;
+        says(&shown, &["SB1208", "differ only in the node program", "the cluster is down"])?;
+    }
+    Ok(())
 }
 
 #[tokio::test]

@@ -47,7 +47,10 @@ pub fn isolated(program: Json) -> Json {
     let network = json!({ "subnetId": fake::seed::ISOLATED_SUBNET });
     let ec2 = json!({ "workerInstanceType": "r5.4xlarge", "coordinatorInstanceType": "r5.4xlarge" });
     let packages = json!({ "mirrorUri": "s3://analytics-data/mirror" });
-    super::over(&program, &json!({ "network": network, "ec2": ec2, "packages": packages }))
+    super::over(
+        &program,
+        &json!({ "network": network, "ec2": ec2, "packages": packages, "presto": { "version": 483 } }),
+    )
 }
 
 /// Both clients, each with its own simulator.

@@ -307,9 +307,11 @@ pub static ROWS: &[Row] = &[
     Row::new("superset.enabled", "true", "false"),
     Row::new("superset.instanceType", r#""m5.xlarge""#, r#""m5.2xlarge""#).with(r#"{"superset": {"enabled": true}}"#),
     Row::new("superset.packageSha256", SUM, OTHER_SUM)
-        .with(r#"{"superset": {"enabled": true}, "packages": {"mirrorUri": "s3://analytics-data/mirror"}}"#),
+        .with(r#"{"superset": {"enabled": true}, "packages": {"mirrorUri": "s3://analytics-data/mirror"},
+                "presto": {"version": 483}}"#),
     Row::new("superset.snapshotId", r#""snap-0123456789abcdef0""#, r#""snap-0123456789abcdef1""#),
-    Row::new("packages.mirrorUri", r#""s3://analytics-data/mirror""#, r#""s3://analytics-data/other""#),
+    Row::new("packages.mirrorUri", r#""s3://analytics-data/mirror""#, r#""s3://analytics-data/other""#)
+        .with(r#"{"presto": {"version": 483}}"#),
     Row::new("stack.name", r#""suite-dev-joint""#, r#""suite-dev-other""#),
     Row::new("stack.templateVersion", r#""latest""#, r#""1""#),
     Row::new("stack.tags", r#"{"team": "analytics"}"#, r#"{"team": "platform", "stage": "dev"}"#),

@@ -140,6 +140,7 @@ impl Program {
             .with("ec2.workerInstanceType", "r5.xlarge")
             .with("ec2.coordinatorInstanceType", "r5.xlarge")
             .with("packages.mirrorUri", "s3://analytics-data/packages")
+            .with("presto.version", 483)
     }
 
     /// Returns a program that meets all rules of the strict account.

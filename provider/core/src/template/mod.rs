@@ -35,7 +35,7 @@ pub use expected::text as scalar_text;
 pub use features::Feature;
 pub use node_constants::*;
 pub use settings::{Bundled, is_edited, recognize};
-pub use versions::{NEWEST, VERSION, Version, version};
+pub use versions::{GUARDED, NEWEST, VERSION, Version, version};
 
 /// The full, readable template. It is too large to send inline.
 pub const BODY: &str = include_str!("../../../../schema/generated/joint-template.yaml");

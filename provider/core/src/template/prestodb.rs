@@ -5,8 +5,11 @@ use super::packages::{self, Package};
 
 const PINNED: &str = include_str!("../../../node/starburst_node/packages/prestodb.txt");
 
-/// The release that nodes install without `presto.release`.
+/// The release that nodes install if the stack's parameter is empty.
 pub const DEFAULT: &str = "0.287";
+
+/// The release of a new cluster: the newest one that was tested on real nodes.
+pub const CURRENT: &str = "0.296";
 
 /// Returns the name of a release's archive.
 #[must_use]

@@ -10,11 +10,15 @@ const TABLE: &str = concat!(include_str!("removed_properties.txt"), include_str!
 /// The one property of its prefix that belongs to the Hive connector, and not to the removed file system.
 const STILL_SUPPORTED: &str = "hive.s3.storage-class-filter";
 
-/// The release that nodes install if the stack names none; `packages/trino.txt` has its package.
+/// The release that nodes install if the stack's parameter is empty, as in stacks of the first template versions.
+/// `packages/trino.txt` has its package.
 pub const DEFAULT: u32 = 476;
 
 /// The release of a new cluster: the newest one that was tested on real nodes.
 pub const CURRENT: u32 = 483;
+
+/// The release that fixes the wrong results that nodes avoid, and those in the manual's table.
+pub const FIXED: u32 = 484;
 
 /// Returns the Trino release in a package's file name; `None` if the name is not recognized.
 #[must_use]

@@ -14,6 +14,10 @@ const RELEASED: &[Version] = include!("../../../../schema/template-versions/rele
 /// The current template version. `sdk-gen freeze` starts the next one.
 pub const VERSION: u32 = RELEASED.len() as u32 + 1;
 
+/// The first version whose nodes guard against wrong results, and with which the preview refuses what they cannot
+/// prevent.
+pub const GUARDED: u32 = 7;
+
 /// The version that new clusters get.
 pub const NEWEST: Version = Version {
     number: VERSION,

@@ -289,7 +289,8 @@ pub static DEFAULT_KEY_UNUSED: Code = Code::new(
 pub static KMS_KEY_WITH_ALLUXIO: Code = Code::new(
     1220,
     "Alluxio cannot write with a KMS key",
-    "In the mode `cluster`, all writes to the root mount go through Alluxio, which can only request `AES256`.",
+    "Alluxio can only request `AES256`. In the mode `cluster` it writes the tables at `alluxio://`, and before template \
+     version 7 all tables in the root mount.",
     "Use another `alluxio.mode`, or rely on the bucket's default encryption.",
 );
 

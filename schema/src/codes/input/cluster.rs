@@ -370,7 +370,7 @@ pub static ONE_ENDPOINT: Code = Code::new(
     "the catalog `hive` finds only tables in the root mount",
     "With template versions 1 to 4, the catalog `hive` of PrestoSQL, PrestoDB and Trino before 464 reads everything \
      through Alluxio, which contains only the root mount. Any other table appears empty, without an error.",
-    "Set `stack.templateVersion` to `6`, which reads those tables directly from S3.",
+    "Set `stack.templateVersion` to `7`, which reads those tables directly from S3.",
 );
 
 /// The metastore lacks an input.
@@ -498,12 +498,11 @@ pub static PROPERTY_REMOVED: Code = Code::new(
 pub static NOT_CACHED: Code = Code::new(
     1152,
     "a catalog does not use the cache",
-    "A catalog reads through Alluxio only if its S3 endpoint is Alluxio's S3 interface on the node, \
-     http://127.0.0.1:39999/api/v1/s3. The cluster's own catalog `hive` does. With `alluxio.mode: embedded`, a catalog \
-     needs `fs.cache.enabled=true` and a folder for its cache. Alluxio ignores a catalog's own keys, endpoint and \
-     encryption, so from template version 6 on, such a catalog bypasses it.",
-    "Move the catalog to the input `catalogs`, or leave it as it is. With Alluxio's servers you can also copy the S3 \
-     properties from `/opt/starburst/presto/etc/catalog/hive.properties` on a node.",
+    "Nodes set up the cache for the catalog `hive` and for those in `catalogs`, but not for others in a folder. \
+     Alluxio ignores a catalog's own keys, endpoint and encryption, so from template version 6 on, such a catalog \
+     bypasses it.",
+    "Move the catalog to `catalogs`, or copy the S3 properties of `/opt/starburst/presto/etc/catalog/hive.properties` \
+     on a node. In the modes `tiered` and `embedded`, only the first gives it the engine's own cache.",
 );
 
 /// A secret is in an input that others can read.
@@ -534,16 +533,17 @@ pub static SET_BY_NODE: Code = Code::new(
     "Remove the setting, or give all nodes the same value.",
 );
 
-/// A Delta Lake catalog writes through Alluxio.
+/// Two writers can commit the same version of a table, or nodes prevent that by refusing all writes.
 pub static COMMITS_UNSAFE: Code = Code::new(
     1171,
     "a catalog can lose commits",
-    "Only one of two writers may commit a version of a table. Alluxio ignores that condition for Delta Lake, and \
-     PrestoDB does not set it for Iceberg tables in AWS Glue. Nodes add it for PrestoDB 0.287 to 0.296, from template \
-     version 6 on. PrestoSQL takes no lock for any Iceberg table.",
-    "Let a Delta Lake catalog use S3 directly, as a `delta` catalog in `catalogs` does. With PrestoDB, use such a \
-     release and template version, give each table one writer, or use a Hive metastore. With PrestoSQL, run one write \
-     to each table at a time.",
+    "Only one of two writers may commit a version of a table. PrestoDB does not set that condition for Iceberg tables \
+     in AWS Glue, and nodes can add it only to 0.287 to 0.296. PrestoSQL takes no lock for any Iceberg table. From \
+     template version 7 on, such a catalog is read-only, unless `presto.disabledGuards` has `iceberg-commits`. Alluxio \
+     ignores the condition for Delta Lake.",
+    "To write with PrestoDB, use one of these releases or a Hive metastore. With PrestoSQL, disable the guard and run \
+     one write to each table at a time. Let a Delta Lake catalog use S3 directly, as a `delta` catalog in `catalogs` \
+     does.",
 );
 
 /// A placeholder stands for a password that the stack does not have.
@@ -569,7 +569,8 @@ pub static TRINO_FAULT: Code = Code::new(
     1191,
     "the engine's release has a known bug that can affect this catalog",
     "The bug loses, duplicates, misreads or exposes data. The warning appears when the catalog is new, or when the \
-     release or `presto.exchangeUri` changes. It covers only the most serious bugs.",
+     release, `presto.exchangeUri` or `presto.disabledGuards` changes. It covers only the most serious bugs that nodes \
+     do not avoid.",
     "Read the issue in the warning. If it affects your tables, use a release or an engine without the bug.",
 );
 

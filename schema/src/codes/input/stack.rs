@@ -241,9 +241,9 @@ pub static TEMPLATE_CHANGED: Code = Code::new(
 pub static TEMPLATE_BUGS: Code = Code::new(
     1173,
     "this version of the bundled template has known bugs",
-    "A stack keeps its template version until you change it. Version 6 fixes bugs that can prevent nodes from booting, \
-     expose secrets and tables, or lose data.",
-    "Set `stack.templateVersion` to `6`. The preview shows which nodes the upgrade replaces.",
+    "A stack keeps its template version until you change it. Version 7 fixes bugs that can give wrong results, lose \
+     data, expose secrets and tables, or prevent nodes from booting.",
+    "Set `stack.templateVersion` to `7`. The preview shows which nodes the upgrade replaces.",
 );
 
 /// A replacement is planned while the provider cannot call AWS.

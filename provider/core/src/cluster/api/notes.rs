@@ -56,6 +56,8 @@ pub enum NoteTopic {
     Cost,
     /// A new cluster would have no catalog.
     NoCatalog,
+    /// A new cluster's release of Trino has wrong results that nodes cannot avoid.
+    EngineBugs,
     /// Changes to the provider's default tags, which do not appear in the input diff.
     DefaultTags,
     /// Tags that reach the launch templates only later.

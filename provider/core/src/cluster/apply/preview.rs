@@ -105,6 +105,7 @@ async fn of_create(context: Context<'_>, inputs: &Inputs, plan: &mut Plan) -> Re
     let cost = cost::of(context.ports, cost::Change { prior: None, inputs, plan, facts: &facts, scaled: None }).await;
     plan.notes.add(NoteTopic::Cost, cost);
     plan.notes.add(NoteTopic::NoCatalog, first_steps::no_catalog(inputs));
+    plan.notes.add(NoteTopic::EngineBugs, first_steps::engine_bugs(inputs, plan, facts.mirror.as_ref()));
     Ok(facts)
 }
 

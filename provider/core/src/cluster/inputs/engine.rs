@@ -1,6 +1,6 @@
 //! The engine that the inputs select.
 
-use starburst_schema::fields::presto::{DISTRIBUTION, PACKAGE_URI, RELEASE};
+use starburst_schema::fields::presto::{DISABLED_GUARDS, DISTRIBUTION, PACKAGE_URI, RELEASE};
 
 use super::effective::Inputs;
 use crate::template::{Engine, prestodb};
@@ -11,15 +11,26 @@ pub fn installs_trino(inputs: &Inputs) -> bool {
     !inputs.is_written(&PACKAGE_URI) && (!inputs.is_written(&DISTRIBUTION) || inputs.is(&DISTRIBUTION, "trino"))
 }
 
-/// Returns the published release of PrestoDB that nodes install, if any.
+/// Returns whether nodes are known to install a published release of PrestoDB, which `presto.release` selects.
 #[must_use]
-pub fn prestodb_release(inputs: &Inputs) -> Option<String> {
-    let release = if inputs.is_written(&RELEASE) { inputs.text(&RELEASE)? } else { prestodb::DEFAULT.to_owned() };
-    (inputs.is(&DISTRIBUTION, "prestodb") && !inputs.is_written(&PACKAGE_URI)).then_some(release)
+pub fn installs_prestodb(inputs: &Inputs) -> bool {
+    inputs.is(&DISTRIBUTION, "prestodb") && !inputs.is_written(&PACKAGE_URI)
 }
 
-/// Returns the engine by the name of its archive, or else by `presto.distribution`. Returns `None` for Trino without a
-/// named archive, whose release can depend on the state.
+/// Returns the published release of PrestoDB that the inputs name, if any.
+#[must_use]
+pub fn prestodb_release(inputs: &Inputs) -> Option<String> {
+    inputs.text(&RELEASE).filter(|_| installs_prestodb(inputs))
+}
+
+/// Returns whether the inputs are known to disable a guard.
+#[must_use]
+pub fn disables(inputs: &Inputs, guard: &str) -> bool {
+    inputs.texts(&DISABLED_GUARDS).iter().any(|name| name == guard)
+}
+
+/// Returns the engine by the name of its archive, or else by `presto.distribution`. A release that no input names can
+/// depend on the state: PrestoDB then has none, and Trino is `None`.
 #[must_use]
 pub fn selected(inputs: &Inputs) -> Option<Engine> {
     let archive = inputs.text(&PACKAGE_URI).or_else(|| Some(prestodb::file(&prestodb_release(inputs)?)));

@@ -76,6 +76,13 @@ fn adopt_computed(stack: &Stack, state: &mut ClusterState, inputs: &mut Inputs) 
             inputs.set(field, Value::Null);
         }
     }
+    adopt_kept(stack, state, &presto::RELEASE);
+}
+
+/// Stores the stack's value of a field that a program without the input keeps.
+fn adopt_kept(stack: &Stack, state: &mut ClusterState, field: &Field) {
+    let live = field.parameter.and_then(|parameter| stack.parameters.get_key_value(parameter.name));
+    state.derived.extend(live.filter(|(_, text)| !text.is_empty()).map(|(name, text)| (name.clone(), text.clone())));
 }
 
 /// Returns whether a program chose the value. Where no request has recorded that, an image shows it by its name.
@@ -119,11 +126,8 @@ pub async fn outside_update(
         adopt_derived(stack, state, |_| true);
     }
     // A program without these inputs keeps their values, and Pulumi then forgets a refreshed input.
-    for field in [&presto::VERSION, &hive_metastore::INSTANCE_TYPE] {
-        let live = field.parameter.and_then(|parameter| stack.parameters.get_key_value(parameter.name));
-        state
-            .derived
-            .extend(live.filter(|(_, text)| !text.is_empty()).map(|(name, text)| (name.clone(), text.clone())));
+    for field in [&presto::VERSION, &presto::RELEASE, &hive_metastore::INSTANCE_TYPE] {
+        adopt_kept(stack, state, field);
     }
     Ok(())
 }

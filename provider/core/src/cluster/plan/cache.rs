@@ -51,7 +51,7 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
             (DATA, "lost: the cached data; Alluxio's other clients have only its share of the storage"),
         ],
         (Tiered, Some(Cluster)) => &[
-            (EFFECT, "Trino's own cache is turned off, and everything below the root mount goes through Alluxio"),
+            (EFFECT, "Trino's own cache is turned off, and everything below the root mount is read through Alluxio"),
             (DATA, "lost: the cached data; Delta Lake tables and tables outside the root mount are no longer cached"),
         ],
         (Cluster | Tiered, None) if inputs.written(&alluxio::MODE).is_unknown() => &[
@@ -105,12 +105,11 @@ pub fn new_shares(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Violati
     })
 }
 
-/// Refuses a KMS key in the mode in which Alluxio writes the tables.
+/// Refuses a KMS key in the mode `cluster`.
 #[must_use]
 pub fn writes_without_key(inputs: &Inputs, plan: &Plan) -> Option<Violation> {
     (inputs.encryption().key().is_some() && plan.cache_mode == Some(Cluster) && !plan.template.is_custom()).then(|| {
-        let message =
-            Message::new("in the cache mode `cluster`, Alluxio writes the tables, and it cannot use a KMS key");
+        let message = Message::new("the cache mode `cluster` relies on Alluxio, which cannot write with a KMS key");
         let instead = Message::new("use `AES256`, or set ")
             .field(&alluxio::MODE)
             .text(" to `tiered` or `embedded`, which need at least Trino 464 or PrestoDB 0.288");

@@ -1,16 +1,19 @@
 //! Resolves `alluxio.mode` for programs that do not set it.
 
+use starburst_schema::codes::input::CHOICE_NEEDED;
 use starburst_schema::fields::{alluxio, presto, stack};
 
 use super::computed_values::computed_values;
+use super::engine;
 use super::template_version::template_change;
-use crate::cluster::api::{Prior, TemplateChange};
+use crate::cluster::api::{Plan, Prior, TemplateChange};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::engine::{installs_trino, selected};
+use crate::cluster::inputs::engine::installs_trino;
 use crate::cluster::inputs::equality::same;
+use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::template::{Capability, Feature};
+use crate::template::{Capability, Feature, GUARDED};
 
 /// Returns the mode in which a cluster runs.
 #[must_use]
@@ -20,17 +23,43 @@ pub fn current(prior: &Prior) -> CacheMode {
     CacheMode::parse(prior.inputs.written(&alluxio::MODE)).or_else(stored).unwrap_or(CacheMode::Cluster)
 }
 
-/// Returns the mode after an operation. Without the input, a new cluster is `tiered` and stays so while its template
-/// and engine allow it. Every other cluster gets `cluster`, the default of released programs.
+/// Returns the mode after an operation. Without the input, a cluster in the mode `cluster` stays so, and every other
+/// one is `tiered`. If that is not possible, older template versions fall back to `cluster`, and [`unnamed`] refuses.
 #[must_use]
 pub fn resolve(prior: Option<&Prior>, inputs: &Inputs) -> Option<CacheMode> {
     let template = template_change(prior, inputs);
     if inputs.is_written(&alluxio::MODE) || template.is_custom() {
         return CacheMode::parse(inputs.written(&alluxio::MODE));
     }
-    let is_tiered =
-        prior.is_none_or(|prior| current(prior) == CacheMode::Tiered) && allows_tiers(prior, inputs, &template)?;
-    Some(if is_tiered { CacheMode::Tiered } else { CacheMode::Cluster })
+    if prior.is_some_and(|prior| current(prior) == CacheMode::Cluster) {
+        return Some(CacheMode::Cluster);
+    }
+    if allows_tiers(prior, inputs, &template)? {
+        return Some(CacheMode::Tiered);
+    }
+    (template.next_version() < GUARDED).then_some(CacheMode::Cluster)
+}
+
+/// Refuses a program without the input if its engine is not known to support `tiered`.
+#[must_use]
+pub fn unnamed(prior: Option<&Prior>, inputs: &Inputs, plan: &Plan) -> Option<Violation> {
+    let is_open = plan.cache_mode.is_none() && !inputs.is_written(&alluxio::MODE) && !plan.template.is_custom();
+    if !is_open || allows_tiers(prior, inputs, &plan.template)? {
+        return None;
+    }
+    let (message, instead) = match plan.engine.filter(|engine| engine.lacks(Capability::FileCache)) {
+        Some(engine) => (
+            Message::new(format!("{engine} does not support the default, `tiered`")),
+            "set it to `cluster`, or use Trino 464 or PrestoDB 0.288 or later",
+        ),
+        None => (
+            Message::new("the name of the archive in ")
+                .field(&presto::PACKAGE_URI)
+                .text(" does not show whether the engine supports the default, `tiered`"),
+            "set it to `tiered` for Trino 464 or PrestoDB 0.288 or later, and otherwise to `cluster`",
+        ),
+    };
+    Some(Violation::error(&CHOICE_NEEDED, Path::from(&alluxio::MODE), message, Message::new(instead)))
 }
 
 fn allows_tiers(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -> Option<bool> {
@@ -41,7 +70,7 @@ fn allows_tiers(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChang
     let field = &presto::PACKAGE_URI;
     let keeps_package = prior.is_some_and(|prior| same(field, prior.inputs.written(field), inputs.written(field)));
     // Every release that `presto.version` accepts has the cache. A renamed archive has it if it already runs with it.
-    let named = selected(inputs).filter(|engine| engine.release_name().is_some());
+    let named = engine::resolve(prior, inputs, template, None).filter(|engine| engine.release_name().is_some());
     let has_cache =
         installs_trino(inputs) || named.map_or(keeps_package, |engine| engine.supports(Capability::FileCache));
     Some(has_cache && template.supports(Feature::TieredCache))

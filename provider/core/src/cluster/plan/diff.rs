@@ -7,7 +7,7 @@ use starburst_schema::{Effect, FIELDS, Field, outputs};
 
 use super::computed_values::{computed_values, vpc_of};
 use super::imported::Imported;
-use super::{cache_mode, template_version};
+use super::{cache_mode, engine, template_version};
 use crate::cluster::api::{Change, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
@@ -86,8 +86,18 @@ fn change(prior: &Prior, inputs: &Inputs, field: &'static Field, imported: &Impo
     if same(field, &before, &after) {
         return None;
     }
+    if field.path == fields::presto::RELEASE.path && keeps_prestodb_release(prior, inputs) {
+        return Some(Change { effect: Effect::Operational, path, before, after });
+    }
     let effect = if reverts_drift(prior, field, &after) { Effect::InPlace } else { effect(prior, inputs, field) };
     Some(Change { effect, path, before, after })
+}
+
+/// Returns whether the stack goes on naming the same release, although `presto.release` is added or removed.
+fn keeps_prestodb_release(prior: &Prior, inputs: &Inputs) -> bool {
+    let template = template_version::template_change(Some(prior), inputs);
+    let [before, after] = [&prior.inputs, inputs].map(|inputs| engine::named_prestodb(Some(prior), inputs, &template));
+    before.is_some() && before == after && !template.involves_custom()
 }
 
 /// Diffs the bundled template version. A different spelling of the same version, such as `latest`, only updates the

@@ -1,6 +1,6 @@
 //! Resolves the query engine that nodes install, and describes a change of it.
 
-use starburst_schema::codes::input::ONE_ENDPOINT;
+use starburst_schema::codes::input::{GUARD_DISABLED, ONE_ENDPOINT, PACKAGE_WITHOUT_DIGEST};
 use starburst_schema::fields::catalogs::{ANY, CATALOGS};
 use starburst_schema::fields::{alluxio, hive_metastore, packages, presto, stack};
 
@@ -9,17 +9,55 @@ use super::template_version::template_change;
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, TemplateChange};
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::engine::{installs_trino, selected};
+use crate::cluster::inputs::engine::{disables, installs_prestodb, installs_trino, prestodb_release, selected};
 use crate::cluster::mirror::Mirror;
+use crate::cluster::validate::{self, Violations};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::template::{Capability, Engine, Feature, releases};
+use crate::template::{Capability, Engine, Feature, GUARDED, prestodb, releases};
 
-/// Returns the Trino release of a new cluster whose program sets none, or `None` for the one that the template pins. A
-/// mirror that cannot be read may contain only the pinned release.
+/// Returns the Trino release of a new cluster whose program sets none, or `None` for that of an empty parameter. Older
+/// template versions take what the mirror has, and assume that an unreadable one has only that release.
 #[must_use]
-pub fn default_release(inputs: &Inputs, mirror: Option<&Mirror>) -> Option<u32> {
-    if inputs.is_written(&packages::MIRROR_URI) { mirror?.best_release() } else { Some(releases::CURRENT) }
+pub fn default_release(inputs: &Inputs, template: &TemplateChange, mirror: Option<&Mirror>) -> Option<u32> {
+    if !inputs.is_written(&packages::MIRROR_URI) {
+        return Some(releases::CURRENT);
+    }
+    let best = mirror.and_then(Mirror::best_release);
+    if template.next_version() >= GUARDED { best.max(Some(releases::CURRENT)) } else { best }
+}
+
+/// Returns whether the operation gives the cluster a default release, because it has none to keep.
+#[must_use]
+pub fn takes_default(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -> bool {
+    if installs_prestodb(inputs) {
+        return !inputs.is_written(&presto::RELEASE) && prior.is_none_or(|prior| !installs_prestodb(&prior.inputs));
+    }
+    let has_none = |prior: &Prior| {
+        let is_named =
+            prior.inputs.is_written(&presto::VERSION) || stored_text(&presto::VERSION, &prior.private_state).is_some();
+        !installs_trino(&prior.inputs) || template.leaves_custom() && !is_named
+    };
+    installs_trino(inputs) && !inputs.is_written(&presto::VERSION) && prior.is_none_or(has_none)
+}
+
+/// Returns the release of PrestoDB that the stack names after an operation; `None` leaves the parameter empty.
+#[must_use]
+pub fn named_prestodb(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -> Option<String> {
+    if inputs.is_written(&presto::RELEASE) || !installs_prestodb(inputs) {
+        return prestodb_release(inputs);
+    }
+    if takes_default(prior, inputs, template) {
+        return (template.next_version() >= GUARDED).then(|| prestodb::CURRENT.to_owned());
+    }
+    stored_text(&presto::RELEASE, &prior?.private_state).filter(|text| !text.is_empty()).map(str::to_owned)
+}
+
+/// Returns the published release of PrestoDB that nodes install after an operation, if it is known.
+#[must_use]
+pub fn installed_prestodb(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -> Option<String> {
+    let is_unnamed = installs_prestodb(inputs) && !inputs.is_written(&presto::RELEASE);
+    named_prestodb(prior, inputs, template).or_else(|| is_unnamed.then(|| prestodb::DEFAULT.to_owned()))
 }
 
 /// Returns the engine after an operation, or `None` if an input is unknown or the archive was renamed. `mirror` matters
@@ -31,6 +69,9 @@ pub fn resolve(
     template: &TemplateChange,
     mirror: Option<&Mirror>,
 ) -> Option<Engine> {
+    if let Some(release) = installed_prestodb(prior, inputs, template) {
+        return Engine::of_package(&prestodb::file(&release));
+    }
     if !installs_trino(inputs) {
         return selected(inputs);
     }
@@ -39,14 +80,49 @@ pub fn resolve(
         None
     } else if inputs.is_written(&presto::VERSION) {
         Some(version(inputs)?)
-    } else if let Some(prior) = prior.filter(|prior| installs_trino(&prior.inputs)) {
-        let kept = version(&prior.inputs).or_else(|| version(&computed_values(inputs, &prior.private_state).into()));
-        let is_chosen = template.leaves_custom() && stored_text(&presto::VERSION, &prior.private_state).is_none();
-        kept.or_else(|| default_release(inputs, mirror).filter(|_| is_chosen))
+    } else if let Some(prior) = prior.filter(|_| !takes_default(prior, inputs, template)) {
+        version(&prior.inputs).or_else(|| version(&computed_values(inputs, &prior.private_state).into()))
     } else {
-        default_release(inputs, mirror)
+        default_release(inputs, template, mirror)
     };
     Some(Engine::trino(release.unwrap_or(releases::DEFAULT)))
+}
+
+/// Applies the rules that validation cannot, because the release of PrestoDB depends on the state, or its checksum on
+/// the template version.
+#[must_use]
+pub fn violations(prior: Option<&Prior>, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
+    let mut found = Violations::default();
+    let Some(release) = installed_prestodb(prior, inputs, &plan.template) else { return Vec::new() };
+    if let Some(engine) = plan.engine.filter(|_| !inputs.is_written(&presto::RELEASE)) {
+        validate::of_release(inputs, engine, &mut found);
+    }
+    let is_unchecked = release == prestodb::CURRENT && (1..GUARDED).contains(&plan.template.next_version());
+    if is_unchecked && inputs.is_absent(&presto::PACKAGE_SHA256) {
+        let message = Message::new(
+            "this template version has no SHA-256 of this release, so nodes install whatever they download",
+        );
+        let instead = Message::new("set the digest in ").field(&presto::PACKAGE_SHA256);
+        found.warn(&PACKAGE_WITHOUT_DIGEST, &presto::RELEASE, message, instead);
+    }
+    found.into_found()
+}
+
+/// Warns of each guard that is newly disabled, and says what can then go wrong.
+#[must_use]
+pub fn disabled_guards(prior: Option<&Prior>, inputs: &Inputs) -> Option<Violation> {
+    let is_new = |guard: &str| disables(inputs, guard) && prior.is_none_or(|prior| !disables(&prior.inputs, guard));
+    let new = presto::GUARD_RISKS.iter().filter(|(guard, _)| is_new(guard));
+    let risks = Vec::from_iter(new.map(|(guard, risk)| format!("without `{guard}`, {risk}")));
+    (!risks.is_empty()).then(|| {
+        let instead = Message::new("disable only the guards that nodes cannot add to your engine");
+        Violation::warning(
+            &GUARD_DISABLED,
+            Path::from(&presto::DISABLED_GUARDS),
+            Message::new(risks.join("; ")),
+            instead,
+        )
+    })
 }
 
 /// Returns the engine that a cluster runs.
@@ -84,8 +160,12 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
         "the engine changes from {before} to {after}: clients need its driver, and views may have to be created again"
     );
     notes.add(Harm::LostAccess, [Message::new(drivers)]);
-    let hive_tables = "on PrestoDB, transactional (ACID) Hive tables cannot be read, and an insert into a table with \
-                       bucketing_version=2 writes rows to the wrong buckets";
+    let refuses_inserts = plan.template.next_version() >= GUARDED && !disables(inputs, "hive-buckets");
+    let hive_tables = format!(
+        "on PrestoDB, transactional (ACID) Hive tables cannot be read, and an insert into a table with \
+         bucketing_version=2 {}",
+        if refuses_inserts { "is refused" } else { "writes rows to the wrong buckets" }
+    );
     notes.add(NoteTopic::Effects, after.is_prestodb().then(|| Message::new(hive_tables)));
     let files = [&presto::COORDINATOR_CONFIGURATION, &presto::WORKER_CONFIGURATION, &presto::BOOTSTRAP_SCRIPT];
     let kept = files.into_iter().filter(|field| inputs.is_written(field) && !plan.touches(field)).map(Path::from);

@@ -36,6 +36,7 @@ mod secrets;
 pub(crate) mod snapshots;
 pub(crate) mod stack_policy;
 pub(crate) mod tags;
+pub(crate) mod template_bugs;
 pub(crate) mod template_version;
 mod unknown;
 mod upgrade_notes;
@@ -130,7 +131,10 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.violations.extend(cache::writes_without_key(inputs, &plan));
     plan.violations.extend(secrets::violations(None, inputs, plan.template.next_version()));
     plan.violations.extend(Vec::from_iter(snapshots::violations(None, inputs, &plan)));
-    plan.violations.extend(template_version::known_bugs(&plan.template));
+    plan.violations.extend(cache_mode::unnamed(None, inputs, &plan));
+    plan.violations.extend(engine::violations(None, inputs, &plan));
+    plan.violations.extend(engine::disabled_guards(None, inputs));
+    plan.violations.extend(template_bugs::warning(inputs, &plan));
     plan.violations.extend(isolation::warning(inputs, &plan));
     plan.violations.extend(engine::hidden_tables(inputs, &plan));
     plan.notes.add(NoteTopic::Effects, notes::of_creation(&plan.template));
@@ -283,7 +287,10 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     if plan.touches_stack() {
         violations.extend(secrets::violations(Some(prior), inputs, plan.template.next_version()));
     }
-    violations.extend(template_version::known_bugs(&plan.template));
+    violations.extend(cache_mode::unnamed(Some(prior), inputs, plan));
+    violations.extend(engine::violations(Some(prior), inputs, plan));
+    violations.extend(engine::disabled_guards(Some(prior), inputs));
+    violations.extend(template_bugs::warning(inputs, plan));
     violations.extend(cache::new_shares(prior, inputs, plan));
     violations.extend(isolation::warning(inputs, plan));
     violations.extend(engine::hidden_tables(inputs, plan));

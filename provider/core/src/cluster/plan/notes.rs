@@ -88,6 +88,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.add(Harm::LostData, losses::of_data(prior, inputs, plan));
     notes.add(Harm::LostAccess, losses::of_access(prior, inputs, plan));
     notes.add(Harm::LostAccess, upgrade_notes::of(&plan.template, prior, inputs));
+    notes.add(NoteTopic::Defaults, upgrade_notes::refused_statements(inputs, plan));
     notes.add(NoteTopic::Effects, template_version::notes(&plan.template, prior, inputs));
     notes
 }

@@ -1,10 +1,8 @@
 //! Selects the bundled template version for the next operation, and describes what a version change does to a cluster.
 //! A stack keeps its version until the program requests another.
 
-use std::ops::RangeInclusive;
-
 use serde_json::Value as Json;
-use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, TEMPLATE_BUGS};
+use starburst_schema::codes::input::INPUT_NEEDS_VERSION;
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::network::SECURITY_GROUP_IDS;
 use starburst_schema::fields::presto::{CHECKS, EXTERNAL_ACCESS_CIDRS};
@@ -218,56 +216,6 @@ pub fn downgrade_outage(template: &TemplateChange) -> Option<Message> {
              cluster stays down until you upgrade again"
         ))
     })
-}
-
-/// Bugs of released versions, each with the versions that have it.
-const BUGS: [(RangeInclusive<u32>, &str); 21] = [
-    (
-        5..=5,
-        "on a current image of Amazon Linux, whose HAProxy is 3.0.16 or later, coordinators reset every connection",
-    ),
-    (1..=3, "nodes run files from buckets unchecked"),
-    (1..=3, "passwords in properties are readable"),
-    (1..=3, "access rules can break draining"),
-    (3..=3, "SQL users can read secrets while catalogs change"),
-    (3..=3, "Delta tables can lose commits"),
-    (
-        1..=4,
-        "a boot can fail on the order of Alluxio's jars, on a bucket in another region, or with CloudWatch metrics",
-    ),
-    (1..=4, "every node, Superset's too, reaches all ports of the others"),
-    (1..=4, "new queries fail while a coordinator drains"),
-    (4..=4, "tokens of other applications log in, and a user mapping in a folder is dropped"),
-    (4..=4, "refused or removed access rules can leave all tables open"),
-    (3..=5, "task retries reach S3 without TLS"),
-    (1..=5, "a Glue catalog with a customer managed key is unreadable"),
-    (5..=5, "a blue/green update can switch to nodes that fail every query"),
-    (3..=5, "a catalog can keep its old database after a failed change"),
-    (1..=5, "files written through Alluxio lose a catalog's encryption"),
-    (1..=5, "changing the number of coordinators can stop the cluster"),
-    (1..=5, "a full or damaged Alluxio journal keeps every new coordinator from booting"),
-    (5..=5, "a read of a preloaded Hive table can fail while it is written"),
-    (1..=5, "with a metastore node, a crash during a commit can lock an Iceberg table forever"),
-    (5..=5, "PrestoDB reads Parquet columns by position and misreads Hive 3's buckets, which gives wrong results"),
-];
-
-/// Warns that the stack stays on an older version, and lists the bugs that an upgrade fixes.
-pub fn known_bugs(template: &TemplateChange) -> Option<Violation> {
-    let version = template.next_version();
-    let bugs: Vec<&str> =
-        BUGS.iter().filter(|(versions, _)| versions.contains(&version)).map(|(_, bug)| *bug).collect();
-    if bugs.is_empty() {
-        return None;
-    }
-    let message = Message::new(format!(
-        "version {version} of the bundled template has bugs that version {VERSION} fixes: {}",
-        bugs.join("; ")
-    ));
-    let mut instead = Message::new(format!("use `{VERSION}` to upgrade, which replaces the nodes"));
-    if version == Feature::Proxy.since() {
-        instead = instead.text("; until then, keep the image and leave ").field(&ec2::IMAGE_REFRESH).text(" as it is");
-    }
-    Some(Violation::warning(&TEMPLATE_BUGS, Path::from(&fields::TEMPLATE_VERSION), message, instead))
 }
 
 /// Returns a line for each resource and output that differs, in the order of their names.

@@ -1,12 +1,14 @@
-//! Notes on access that users can lose in a template upgrade, each with the input that restores it.
+//! Notes on what users can no longer do after a template upgrade, each with the input that restores it.
 
-use starburst_schema::fields::{access, alluxio};
+use starburst_schema::fields::{access, alluxio, hive_metastore, presto};
 
-use crate::cluster::api::{Prior, TemplateChange};
+use super::template_bugs::may_have;
+use crate::cluster::api::{Plan, Prior, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::engine::disables;
 use crate::cluster::inputs::web_ports;
 use crate::failure::Message;
-use crate::template::Feature;
+use crate::template::{Engine, Feature, GUARDED, releases};
 
 /// Returns a note for each way in which this cluster's users can be locked out.
 #[must_use]
@@ -34,4 +36,31 @@ pub fn of(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<Mess
         ),
     ];
     all.into_iter().filter(|(applies, ..)| *applies).map(|(_, text, field)| Message::new(text).field(field)).collect()
+}
+
+/// Returns a note on the statements that guards refuse from this upgrade on.
+#[must_use]
+pub fn refused_statements(inputs: &Inputs, plan: &Plan) -> Option<Message> {
+    plan.template.versions().filter(|(before, after)| *before < GUARDED && *after >= GUARDED)?;
+    let engine = plan.engine.unwrap_or(Engine::trino(releases::DEFAULT));
+    let has_hive = !inputs.is(&hive_metastore::TYPE, "none") || may_have(inputs, "hive");
+    let all = [
+        ("hive-columns", has_hive, "DROP COLUMN and RENAME COLUMN where a Hive table's files would be misread"),
+        ("hive-buckets", has_hive && engine.is_prestodb(), "inserts into Hive tables with bucketing_version=2"),
+        (
+            "table-folders",
+            engine.trino_release().is_some() && may_have(inputs, "iceberg"),
+            "a new Iceberg table in a folder that has another table's files",
+        ),
+        (
+            "deletion-vectors",
+            engine.trino_release().is_some_and(|release| release < releases::FIXED) && may_have(inputs, "delta"),
+            "writes to Delta Lake tables with deletion vectors",
+        ),
+    ];
+    let refused = all.iter().filter(|(guard, applies, _)| *applies && !disables(inputs, guard));
+    let refused = Vec::from_iter(refused.map(|(guard, _, statements)| format!("{statements} (`{guard}`)")));
+    (!refused.is_empty()).then(|| {
+        Message::new(format!("guards now refuse {}; see ", refused.join(", and "))).field(&presto::DISABLED_GUARDS)
+    })
 }

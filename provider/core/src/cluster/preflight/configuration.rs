@@ -5,15 +5,15 @@ use std::borrow::Cow;
 use starburst_schema::codes::input::{COMMITS_UNSAFE, CONFIGURATION_NEEDED, NEEDS_ALLUXIO_SERVERS, NOT_CACHED};
 use starburst_schema::fields::{alluxio, catalogs::CATALOGS, presto};
 
-use super::Case;
 use super::server_config::{SERVER_FILES, settings_in};
+use super::{Case, alluxio_reads};
 use crate::cluster::inputs::cache::{CacheMode, SWITCH, is_embedded};
 use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::LocalEntry;
-use crate::template::{CACHE_PORT, Capability, Feature};
+use crate::template::{CACHE_PORT, Capability, Feature, GUARDED};
 
 /// Connectors that read files in S3, and may do so through the cache.
 const FILE_CONNECTORS: &[&str] = &["hive", "hive-hadoop2", "iceberg", "hudi"];
@@ -24,7 +24,7 @@ fn cache_address() -> String {
     format!("127.0.0.1:{CACHE_PORT}")
 }
 
-/// The file that maps the root mount to that interface.
+/// The security mapping that nodes write if Alluxio runs.
 const MAPPING: &str = "/opt/starburst/presto/etc/s3.json";
 
 /// Applies the rules of one folder.
@@ -32,7 +32,7 @@ pub fn rules(path: &Path, case: &Case<'_>, entries: &[LocalEntry], found: &mut V
     let (inputs, is_tiered) = (case.inputs, case.plan.cache_mode == Some(CacheMode::Tiered));
     let worker = *path == Path::from(&presto::WORKER_CONFIGURATION);
     let port = inputs.written(&presto::HTTP_PORT).as_integer().unwrap_or(8080).to_string();
-    for entry in entries {
+    for entry in entries.iter().filter(|entry| !alluxio_reads::is_refused(case, entry)) {
         let text = String::from_utf8_lossy(&entry.content);
         match entry.name.as_str() {
             name if SERVER_FILES.contains(&name) => {
@@ -60,7 +60,7 @@ pub fn rules(path: &Path, case: &Case<'_>, entries: &[LocalEntry], found: &mut V
             "etc/s3.json" if is_tiered && !worker => {
                 let message =
                     Message::new("`etc/s3.json` can give users different access to S3, so Trino's cache is off");
-                let instead = Message::new("remove the file, or use `cluster` for ").field(&alluxio::MODE);
+                let instead = Message::new("to use the cache, remove the file");
                 found.warn_at(&NOT_CACHED, path.clone(), message, instead);
             }
             // Both folders contain the same catalogs, so one warning is enough.
@@ -69,7 +69,7 @@ pub fn rules(path: &Path, case: &Case<'_>, entries: &[LocalEntry], found: &mut V
             }
             _ if !is_tiered && routes_all_catalogs(case) && !text.contains(&cache_address()) => {}
             name if !worker && name.starts_with("etc/catalog/") && name != GENERATED_CATALOG => {
-                cache_bypass(path, name, &text, is_tiered, found)
+                cache_bypass(case, path, name, &text, found)
             }
             _ => {}
         }
@@ -88,13 +88,15 @@ fn reject_setting(path: &Path, file: &str, what: &str, why: &str, found: &mut Vi
     found.error_at(&CONFIGURATION_NEEDED, path.clone(), message, instead);
 }
 
-fn cache_bypass(path: &Path, name: &str, text: &str, is_tiered: bool, found: &mut Violations) {
+fn cache_bypass(case: &Case<'_>, path: &Path, name: &str, text: &str, found: &mut Violations) {
+    let is_tiered = case.plan.cache_mode == Some(CacheMode::Tiered);
     let file = PropertyFile::parse(text);
     let connector = file.get("connector.name").unwrap_or_default();
     let (reads_files, is_delta) = (FILE_CONNECTORS.contains(&connector), connector.starts_with("delta"));
     // Newer releases of Trino find the interface in a file that the node writes.
     let is_cached = text.contains(&cache_address()) || text.contains("s3.security-mapping.config-file");
-    if is_delta && (text.contains(&cache_address()) || text.contains("etc/s3.json")) {
+    let maps_writes = case.plan.template.next_version() < GUARDED && text.contains("etc/s3.json");
+    if is_delta && (text.contains(&cache_address()) || maps_writes) {
         let message =
             Message::new(format!("`{name}` writes Delta tables through Alluxio, which loses one of two commits"));
         found.warn_at(&COMMITS_UNSAFE, path.clone(), message, Message::new("let the catalog use S3 directly"));
@@ -105,8 +107,9 @@ fn cache_bypass(path: &Path, name: &str, text: &str, is_tiered: bool, found: &mu
         found.warn_at(&NOT_CACHED, path.clone(), message, instead);
     } else if !is_tiered && reads_files && !is_cached {
         let message = Message::new(format!("`{name}` reads S3 directly, so its data is not cached"));
-        let instead =
-            Message::new(format!("give it the endpoint http://{}/api/v1/s3 to read through Alluxio", cache_address()));
+        let instead = Message::new("move the catalog to ")
+            .field(&CATALOGS)
+            .text(", or copy the S3 properties of hive.properties");
         found.warn_at(&NOT_CACHED, path.clone(), message, instead);
     }
 }

@@ -7,8 +7,8 @@ use starburst_schema::{FIELDS, Kind};
 use super::folders::{Files, Folders};
 use super::server_config::effective_settings;
 use super::{
-    Case, access, aws_catalogs, configuration, contents, groups_file, ignored_lines, incomplete_catalogs,
-    inline_properties, node_paths, presto_settings, removed, s3_settings, single_machine,
+    Case, access, alluxio_reads, aws_catalogs, configuration, contents, groups_file, ignored_lines,
+    incomplete_catalogs, inline_properties, node_paths, presto_settings, removed, s3_settings, single_machine,
 };
 use crate::cluster::validate::Violations;
 use crate::failure::{Failure, Message, Severity, Violation};
@@ -111,6 +111,7 @@ fn deployed_problems(case: &Case<'_>, path: &Path, entries: &[LocalEntry]) -> Ve
 
 fn folder_rules(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
     configuration::rules(path, case, entries, found);
+    alluxio_reads::of_folder(case, path, entries, found);
     let mut reported = access::folder(path, case.inputs, entries, found);
     let settings = effective_settings(entries);
     reported.extend(single_machine::computed().filter(|name| settings.get(name).is_some()).map(str::to_owned));

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use starburst_schema::Role;
-use starburst_schema::codes::input::{COMMITS_UNSAFE, TRINO_FAULT};
+use starburst_schema::codes::input::{COMMITS_UNSAFE, TRINO_FAULT, WRONG_ANSWERS};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{hive_metastore, presto};
 
@@ -12,11 +12,12 @@ use super::Case;
 use crate::cluster::inputs::catalogs::Line;
 use crate::cluster::inputs::connectors::{Connector, connectors};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::engine::disables;
 use crate::cluster::plan::engine::current;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
-use crate::template::{Capability, Engine, Feature};
+use crate::template::{Capability, Engine, Feature, GUARDED};
 
 /// The kind of catalog that a bug affects.
 #[derive(Clone, Copy)]
@@ -36,43 +37,73 @@ struct Bug {
     /// Number of the issue or pull request in the engine's repository.
     issue: u32,
     effect: &'static str,
+    /// The guard that avoids it, and the first release that nodes add the guard to.
+    guard: Option<(&'static str, u32)>,
 }
+
+/// Must match `packages/workarounds.txt`.
+const DELETION_VECTORS: Option<(&str, u32)> = Some(("deletion-vectors", 454));
+const REPEATED_COMMITS: Option<(&str, u32)> = Some(("repeated-commits", 455));
+const ICEBERG_COMMITS: &str = "iceberg-commits";
 
 #[rustfmt::skip]
 static OF_TRINO: [Bug; 6] = [
-    Bug { releases: 0..481, affects: Affects::Delta, issue: 28885, effect: "DELETE can remove the wrong rows from files that Spark wrote" },
-    Bug { releases: 0..482, affects: Affects::Delta, issue: 29361, effect: "with deletion vectors, concurrent writes can delete live files" },
-    Bug { releases: 0..484, affects: Affects::Delta, issue: 31252, effect: "with deletion vectors that another engine wrote, a checkpoint can lose rows" },
-    Bug { releases: 0..480, affects: Affects::IcebergRest, issue: 28537, effect: "anyone who can view a query can read the catalog's credentials" },
-    Bug { releases: 477..478, affects: Affects::IcebergRetries, issue: 26806, effect: "MERGE can write rows twice" },
-    Bug { releases: 0..484, affects: Affects::IcebergRetries, issue: 31246, effect: "a write whose commit is repeated can add its rows twice" },
+    Bug { releases: 0..481, affects: Affects::Delta, issue: 28885, guard: None, effect: "DELETE can remove the wrong rows from files that Spark wrote" },
+    Bug { releases: 0..482, affects: Affects::Delta, issue: 29361, guard: DELETION_VECTORS, effect: "with deletion vectors, concurrent writes can delete live files" },
+    Bug { releases: 0..484, affects: Affects::Delta, issue: 31252, guard: DELETION_VECTORS, effect: "with deletion vectors that another engine wrote, a checkpoint can lose rows" },
+    Bug { releases: 0..480, affects: Affects::IcebergRest, issue: 28537, guard: None, effect: "anyone who can view a query can read the catalog's credentials" },
+    Bug { releases: 477..478, affects: Affects::IcebergRetries, issue: 26806, guard: None, effect: "MERGE can write rows twice" },
+    Bug { releases: 0..484, affects: Affects::IcebergRetries, issue: 31246, guard: REPEATED_COMMITS, effect: "a write whose commit is repeated can add its rows twice" },
 ];
 
 #[rustfmt::skip]
 static OF_PRESTODB: [Bug; 2] = [
-    Bug { releases: 289..u32::MAX, affects: Affects::Delta, issue: 27435, effect: "with deletion vectors, queries return deleted rows" },
-    Bug { releases: 289..298, affects: Affects::Delta, issue: 27483, effect: "with column mapping, queries return NULL values, which 0.298 fixes" },
+    Bug { releases: 289..u32::MAX, affects: Affects::Delta, issue: 27435, guard: None, effect: "with deletion vectors, queries return deleted rows" },
+    Bug { releases: 289..298, affects: Affects::Delta, issue: 27483, guard: None, effect: "with column mapping, queries return NULL values, which 0.298 fixes" },
 ];
 
-/// Warns once for each catalog, when it is new, or the release or fault-tolerant execution changes.
+/// Refuses task retries that double rows. Warns of other bugs once for each catalog, when it is new, or the release,
+/// fault-tolerant execution or the guards change.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
     let Some(engine) = case.engine else { return };
     lost_commits(case, engine, found);
+    let is_guarded = case.plan.template.next_version() >= GUARDED;
     let (known, repository): (&[Bug], &str) = match engine.trino_release() {
         Some(_) => (&OF_TRINO, "trinodb/trino"),
-        None if engine.is_prestodb() => (&OF_PRESTODB, "prestodb/presto"),
+        // Otherwise `prestodb_catalogs.rs` refuses these catalogs.
+        None if engine.is_prestodb() && !is_guarded => (&OF_PRESTODB, "prestodb/presto"),
         None => return,
     };
-    let is_other = case.plan.changes_engine || case.switches(&presto::EXCHANGE_URI);
+    let is_avoided = |bug: &Bug| {
+        is_guarded && bug.guard.is_some_and(|(guard, first)| engine.release() >= first && !disables(case.inputs, guard))
+    };
+    let describe = |bugs: &[&Bug]| {
+        let each = Vec::from_iter(bugs.iter().map(|bug| format!("{} ({repository}#{})", bug.effect, bug.issue)));
+        let fixed_in = bugs.iter().map(|bug| bug.releases.end).max()?;
+        Some((Message::new(format!("in {engine}, {}", each.join("; "))), fixed_in))
+    };
+    let is_other =
+        case.plan.changes_engine || case.switches(&presto::EXCHANGE_URI) || case.plan.touches(&presto::DISABLED_GUARDS);
     let had = |path: &Path| case.prior.is_some_and(|prior| !prior.inputs.at(path).is_null());
-    for connector in connectors(case.inputs.written(&CATALOGS)).iter().filter(|one| is_other || !had(&one.path())) {
-        let bugs: Vec<&Bug> = known
+    for connector in connectors(case.inputs.written(&CATALOGS)) {
+        let (refused, warned): (Vec<&Bug>, Vec<&Bug>) = known
             .iter()
-            .filter(|bug| bug.releases.contains(&engine.release()) && bug.affects.matches(connector, case.inputs))
-            .collect();
-        let Some(fixed_in) = bugs.iter().map(|bug| bug.releases.end).max() else { continue };
-        let each: Vec<String> = bugs.iter().map(|bug| format!("{} ({repository}#{})", bug.effect, bug.issue)).collect();
-        let message = Message::new(format!("in {engine}, {}", each.join("; ")));
+            .filter(|bug| bug.releases.contains(&engine.release()) && bug.affects.matches(&connector, case.inputs))
+            .filter(|bug| !is_avoided(bug))
+            .partition(|bug| is_guarded && matches!(bug.affects, Affects::IcebergRetries));
+        if let Some((message, fixed_in)) = describe(&refused) {
+            let mut instead = Message::new("remove ").field(&presto::EXCHANGE_URI);
+            if let [Bug { guard: Some((guard, _)), .. }] = refused.as_slice()
+                && disables(case.inputs, guard)
+            {
+                instead = instead.text(format!(", take `{guard}` out of ")).field(&presto::DISABLED_GUARDS);
+            }
+            let instead = instead.text(format!(", or use Trino {fixed_in} or later"));
+            found.error_at(&WRONG_ANSWERS, connector.path(), message, instead);
+        }
+        let Some((message, fixed_in)) = describe(&warned).filter(|_| is_other || !had(&connector.path())) else {
+            continue;
+        };
         let instead = if engine.is_prestodb() {
             Message::new("if this affects you, read these tables with Trino")
         } else {
@@ -82,42 +113,74 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
     }
 }
 
+/// What nodes do about two commits to one Iceberg table.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Commits {
+    Unsafe,
+    Conditional,
+    Refused,
+}
+
+impl Commits {
+    fn of(inputs: &Inputs, engine: Option<Engine>, version: u32) -> Self {
+        let can_be_conditional = engine.is_some_and(|engine| engine.supports(Capability::GlueSdkV1));
+        if disables(inputs, ICEBERG_COMMITS) || !Feature::ConditionalGlueCommits.is_in(version) {
+            Self::Unsafe
+        } else if can_be_conditional {
+            Self::Conditional
+        } else if version >= GUARDED {
+            Self::Refused
+        } else {
+            Self::Unsafe
+        }
+    }
+}
+
 /// PrestoDB takes no lock in AWS Glue, and sends no `VersionId`. Source: its `GlueHiveMetastore` in 0.287 and 0.294.
 /// PrestoSQL takes no lock in any metastore. Source: its `HiveTableOperations` in 350.
-/// Unless nodes prevent it, warns of a new catalog, and whenever old and new coordinators run queries side by side.
+/// Warns once of a catalog that is unsafe or read-only, and whenever an unsafe coordinator runs beside another one.
 fn lost_commits(case: &Case<'_>, engine: Engine, found: &mut Violations) {
-    let (affects, message, advice) = match engine.trino_release() {
+    let (affects, problem, advice, to_write) = match engine.trino_release() {
         Some(_) => return,
         None if engine.is_prestodb() => (
             Affects::IcebergGlue,
             "if PrestoDB and another writer commit to an Iceberg table in AWS Glue at once, one commit can be lost",
             "give each table one writer, or use a Hive metastore",
+            "PrestoDB 0.287 to 0.296 or a Hive metastore",
         ),
         None => (
             Affects::Iceberg,
             "PrestoSQL takes no lock, so if two writes commit to an Iceberg table at once, one commit can be lost",
             "run one write to each table at a time, or use Trino",
+            "Trino",
         ),
     };
-    let is_safe = |engine: Option<Engine>, version: u32| {
-        Feature::ConditionalGlueCommits.is_in(version) && engine.is_some_and(|one| one.supports(Capability::GlueSdkV1))
-    };
-    let was_safe =
-        case.prior.zip(case.plan.template.versions()).is_some_and(|(prior, (old, _))| is_safe(current(prior), old));
+    let after = Commits::of(case.inputs, case.engine, case.plan.template.next_version());
+    let versions = case.prior.zip(case.plan.template.versions());
+    let before = versions.map_or(Commits::Unsafe, |(prior, (old, _))| Commits::of(&prior.inputs, current(prior), old));
     let has_handover = case.plan.rolls.iter().any(|roll| roll.role == Role::Coordinator && roll.floor > 0);
-    let overlaps = has_handover || case.plan.is_blue_green();
-    if is_safe(case.engine, case.plan.template.next_version()) && (was_safe || !overlaps) {
-        return;
-    }
-    let reported = case.prior.map(|prior| affects.catalogs(&prior.inputs)).unwrap_or_default();
-    let instead = if overlaps {
-        "pause writes during this update, in which an old and a new coordinator both run queries"
-    } else {
-        advice
+    let overlaps = (has_handover || case.plan.is_blue_green())
+        && [before, after].contains(&Commits::Unsafe)
+        && ![before, after].contains(&Commits::Refused);
+    let (message, instead) = match after {
+        _ if overlaps => (
+            Message::new(problem),
+            Message::new("pause writes during this update, in which an old and a new coordinator both run queries"),
+        ),
+        Commits::Conditional => return,
+        Commits::Unsafe => (Message::new(problem), Message::new(advice)),
+        Commits::Refused => (
+            Message::new(format!("this catalog is read-only: {problem}")),
+            Message::new(format!(
+                "to write, use {to_write}, or give each table one writer and add `{ICEBERG_COMMITS}` to "
+            ))
+            .field(&presto::DISABLED_GUARDS),
+        ),
     };
+    let reported = case.prior.map(|prior| affects.catalogs(&prior.inputs)).unwrap_or_default();
     for path in affects.catalogs(case.inputs) {
-        if overlaps || was_safe || case.plan.changes_engine || !reported.contains(&path) {
-            found.warn_at(&COMMITS_UNSAFE, path, Message::new(message), Message::new(instead));
+        if overlaps || before != after || case.plan.changes_engine || !reported.contains(&path) {
+            found.warn_at(&COMMITS_UNSAFE, path, message.clone(), instead.clone());
         }
     }
 }

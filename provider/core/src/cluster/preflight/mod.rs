@@ -2,6 +2,7 @@
 //! read-only calls, and report all violations together.
 
 mod access;
+mod alluxio_reads;
 mod aws_catalogs;
 mod bucket_policy;
 mod catalog_names;
@@ -39,6 +40,7 @@ pub mod planned_resources;
 mod policy_size;
 mod preload;
 mod presto_settings;
+mod prestodb_catalogs;
 mod property_values;
 mod proxy;
 mod quotas;
@@ -113,11 +115,12 @@ struct Case<'a> {
 }
 
 impl Case<'_> {
-    /// Returns whether the nodes get another release of Trino, another cache, other security inputs or another version
-    /// of the template.
+    /// Returns whether the nodes get another release of Trino, another cache, other guards, other security inputs or
+    /// another version of the template.
     fn nodes_differ(&self) -> bool {
         self.plan.changes_engine
             || self.plan.touches(&alluxio::MODE)
+            || self.plan.touches(&presto::DISABLED_GUARDS)
             || LOGINS.iter().chain(&CONTROLS).chain(&CERTIFICATES).any(|field| self.switches(field))
             || self.plan.touches(&presto::INTERNAL_TLS)
             || settings::FIELDS.iter().any(|field| self.plan.touches(field))
@@ -261,6 +264,8 @@ pub async fn preflight(
         other_clusters::rules(ports, &case, requester, &mut found).await;
         nat::rules(ports, &case, &mut found).await;
         known_bugs::rules(&case, &mut found);
+        prestodb_catalogs::rules(ports, &case, &mut found).await;
+        alluxio_reads::of_catalogs(&case, &mut found);
         duration::of_boot(&case, &mut found);
         proxy::ports(&case, &mut found);
         deleted_groups::rules(&case, &mut found);

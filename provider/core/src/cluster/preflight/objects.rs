@@ -3,21 +3,22 @@
 
 use futures_util::future::join_all;
 use starburst_schema::Field;
-use starburst_schema::codes::input::OBJECT_MISSING;
+use starburst_schema::codes::input::{CHOICE_NEEDED, OBJECT_MISSING};
 use starburst_schema::fields::{access, alluxio, hive_metastore, packages, presto, superset};
 use starburst_schema::format::s3_parts;
 
 use super::Case;
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::engine::prestodb_release;
 use crate::cluster::inputs::parameters::scalar;
 use crate::cluster::mirror::{Mirror, SUMS};
+use crate::cluster::plan::engine::{installed_prestodb, takes_default};
 use crate::cluster::validate::Violations;
-use crate::failure::Message;
+use crate::failure::{Message, Violation};
+use crate::path::Path;
 use crate::ports::Ports;
 use crate::template::packages::presto_driver;
-use crate::template::{prestodb, releases};
+use crate::template::{GUARDED, prestodb, releases};
 
 /// Inputs that can name one object.
 static OBJECTS: [&Field; 9] = [
@@ -62,15 +63,46 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
         let message = Message::new(format!("{uri} does not exist, and nodes need it when they boot"));
         found.warn(&OBJECT_MISSING, field, message, Message::new("correct the URI, or upload the file first"));
     }
-    if let Some(mirror) = &case.read.facts.mirror {
+    if let Some(violation) = unnamed_release(case) {
+        found.push(violation);
+    } else if let Some(mirror) = &case.read.facts.mirror {
         mirror_rules(mirror, case, found);
     }
+}
+
+/// Refuses the default release unless the mirror is known to have it. A warning would end in nodes that do not boot.
+fn unnamed_release(case: &Case<'_>) -> Option<Violation> {
+    let template = &case.plan.template;
+    let is_due = template.next_version() >= GUARDED && takes_default(case.prior, case.inputs, template);
+    let engine = case.engine.filter(|_| is_due && case.inputs.is_written(&packages::MIRROR_URI))?;
+    let (mirror, release) = (case.read.facts.mirror.as_ref(), engine.release_name()?);
+    let (field, has_it) = if engine.is_prestodb() {
+        (&presto::RELEASE, mirror.map(|mirror| mirror.has(&prestodb::file(&release))))
+    } else {
+        (&presto::VERSION, mirror.map(|mirror| mirror.best_release() == Some(engine.release())))
+    };
+    let Some(uri) = case.inputs.text(&packages::MIRROR_URI) else {
+        let message = format!("the mirror is unknown, and the apply fails unless it already has {engine}");
+        let instead = Message::new("name the release, if this apply also fills the mirror");
+        return Some(Violation::warning(&CHOICE_NEEDED, Path::from(field), Message::new(message), instead));
+    };
+    let message = match has_it {
+        Some(true) => return None,
+        Some(false) => format!("the mirror lacks the published archive of {engine}, the default release"),
+        None => format!("the mirror's {SUMS} is missing or unreadable, so it may lack {engine}, the default release"),
+    };
+    let instead = format!(
+        "name a release that the mirror has when nodes boot, or first run \
+         `pulumi-resource-starburst packages mirror {uri} --release {release}`"
+    );
+    Some(Violation::error(&CHOICE_NEEDED, Path::from(field), Message::new(message), Message::new(instead)))
 }
 
 fn mirror_rules(mirror: &Mirror, case: &Case<'_>, found: &mut Violations) {
     let trino = case.release().filter(|_| !case.inputs.is_written(&presto::PACKAGE_URI));
     let trino = trino.map(|release| ("Trino", releases::file(release), release.to_string()));
-    let presto = prestodb_release(case.inputs).map(|release| ("PrestoDB", prestodb::file(&release), release));
+    let presto = installed_prestodb(case.prior, case.inputs, &case.plan.template)
+        .map(|release| ("PrestoDB", prestodb::file(&release), release));
     if let Some((engine, _, release)) = trino.or(presto).filter(|(_, file, _)| !mirror.has(file)) {
         let message = Message::new(format!("the mirror lacks {engine} {release}, which the nodes install"));
         let instead = Message::new(format!("run `packages mirror` again, with `--release {release}`"));

@@ -187,8 +187,14 @@ fn spill_path(config: &ServerConfig) -> Option<Violation> {
     }
     let outcome = if is_prestodb { "do not start" } else { "fail each query that spills" };
     let problem = format!("without {path}, {} {outcome}", config.nodes());
-    let instead =
-        Message::new("set both only for workers, with a path below /data on ").field(&ec2::WORKER_VOLUME_SIZE_GIB);
+    let instead = if config.role == Role::Worker {
+        Message::new(format!("keep {enabled} for all nodes, and set {path} in "))
+            .field(&settings::WORKER_PROPERTIES)
+            .text(" to a path below /data on ")
+            .field(&ec2::WORKER_VOLUME_SIZE_GIB)
+    } else {
+        Message::new(format!("set {path} in ")).field(&settings::COORDINATOR_PROPERTIES).text(" to /tmp/spill")
+    };
     Some(setting.violation(&PROPERTIES_CONFLICT, config.is_certain && is_prestodb, &problem, instead))
 }
 

@@ -67,6 +67,20 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
     }
 }
 
+/// Returns the properties that give a catalog of PrestoDB other access to S3 than the cluster's.
+pub fn of_prestodb<'a>(case: &Case<'_>, properties: &'a BTreeMap<String, String>) -> BTreeMap<&'a str, &'a str> {
+    const RELATED: [&str; 3] = ["hive.s3.aws-secret-key", "hive.s3.sse.kms-key-id", "hive.s3.sse.type"];
+    let all = properties.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+    let mut own = BTreeMap::from_iter(without_clusters_encryption(case, all));
+    let is_own = |name: &str| name.starts_with("hive.") && OWN.iter().any(|(prefix, _)| name.starts_with(prefix));
+    own.retain(|name, value| (is_own(name) || RELATED.contains(name)) && !is_neutral(case, value));
+    // These count only together with a key or encryption.
+    if !own.keys().any(|name| is_own(name)) {
+        own.clear();
+    }
+    own
+}
+
 /// Removes the encryption from a catalog's properties if it is exactly that of `s3.serverSideEncryption`.
 fn without_clusters_encryption<'a>(
     case: &Case<'_>,

@@ -1,7 +1,7 @@
 //! Checks the properties that all nodes must agree on: between the roles, and between old and new nodes.
 
 use starburst_schema::Role;
-use starburst_schema::codes::input::SET_BY_NODE;
+use starburst_schema::codes::input::{PROPERTIES_CONFLICT, SET_BY_NODE};
 use starburst_schema::fields::{presto, settings};
 
 use super::folders::Files;
@@ -13,6 +13,7 @@ use crate::cluster::workers::capacity::inline_property;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
+use crate::template::{Engine, GUARDED};
 
 const ENVIRONMENT: &str = "node.environment";
 const SECRET: &str = "internal-communication.shared-secret";
@@ -28,6 +29,9 @@ const RETRIES: &str = "retry-policy";
 /// Each library has functions with other signatures. Source: Trino, `SystemFunctionBundle`.
 const REGEX: &str = "regex-library";
 const DEPRECATED_REGEX: &str = "deprecated.regex-library";
+/// A worker that may spill needs each join marked as spillable or not, and only a coordinator that may spill marks it.
+/// PrestoDB's property has another name.
+const SPILL: &str = "spill-enabled";
 
 /// One such setting of a role's nodes.
 struct Setting {
@@ -43,7 +47,10 @@ struct Difference {
 }
 
 /// What one role's nodes use.
-struct Shared([Setting; 6]);
+struct Shared {
+    settings: [Setting; 6],
+    spills: bool,
+}
 
 impl Shared {
     fn of(inputs: &Inputs, role: Role, folder: &[LocalEntry]) -> Self {
@@ -65,11 +72,14 @@ impl Shared {
             (codec, default_codec(inputs.is_written(&presto::EXCHANGE_URI))),
             (read(DEPRECATED_REGEX, str::to_lowercase).or_else(|| read(REGEX, str::to_lowercase)), "joni"),
         ];
-        Self(all.map(|(set, default)| set.unwrap_or_else(|| Setting { property: None, value: default.to_owned() })))
+        let settings =
+            all.map(|(set, default)| set.unwrap_or_else(|| Setting { property: None, value: default.to_owned() }));
+        Self { settings, spills: read(SPILL, str::to_lowercase).is_some_and(|setting| setting.value == "true") }
     }
 
     fn differences(&self, second: &Self) -> Vec<Difference> {
-        let differing = self.0.iter().zip(&second.0).filter(|(first, second)| first.value != second.value);
+        let differing =
+            self.settings.iter().zip(&second.settings).filter(|(first, second)| first.value != second.value);
         let difference = |(first, second): (&Setting, &Setting)| {
             Some(Difference {
                 property: second.property.or(first.property)?,
@@ -111,15 +121,29 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
         let role = if *is_set_by_second { Role::Worker } else { Role::Coordinator };
         found.push(make(&SET_BY_NODE, origin(case.inputs, role, property), message, instead));
     }
-    if differences.is_empty()
+    let lacks_marks = !coordinators.spills && !case.engine.is_some_and(Engine::is_prestodb);
+    if lacks_marks && workers.spills {
+        found.push(spilling_workers(case));
+    } else if differences.is_empty()
         && let Some(running) = running(ports, case).await
     {
-        for Difference { property: name, .. } in running.differences(&workers) {
+        let differing = running.differences(&workers).into_iter().map(|difference| difference.property);
+        for name in differing.chain((lacks_marks && running.spills).then_some(SPILL)) {
             let message = format!("old and new nodes differ in {name}, so queries fail until all nodes are replaced");
             let instead = Message::new("apply this change in a maintenance window");
             found.warn_at(&SET_BY_NODE, origin(case.inputs, Role::Worker, name), Message::new(message), instead);
         }
     }
+}
+
+fn spilling_workers(case: &Case<'_>) -> Violation {
+    let is_refused = case.plan.template.next_version() >= GUARDED && !case.has_script();
+    let make = if is_refused { Violation::error } else { Violation::warning };
+    let message = Message::new(format!("only workers have {SPILL}=true, so every join fails"));
+    let instead = Message::new("set it for all nodes in ")
+        .field(&settings::PROPERTIES)
+        .text(", and only spiller-spill-path for workers");
+    make(&PROPERTIES_CONFLICT, origin(case.inputs, Role::Worker, SPILL), message, instead)
 }
 
 /// Returns `None` if a value is unknown, or the folder cannot be read.

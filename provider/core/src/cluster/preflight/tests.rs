@@ -162,7 +162,7 @@ fn every_rule_reports_code_and_path() {
                     ..Default::default()
                 }];
             },
-            &[("packages.mirrorUri", "\"s3://my-bucket/mirror\"")],
+            &[("packages.mirrorUri", "\"s3://my-bucket/mirror\""), ("presto.version", "483")],
             1164,
             "network.vpcEndpoints",
         ),
@@ -206,7 +206,11 @@ fn every_rule_reports_code_and_path() {
         (
             "no endpoints",
             |world| world.tables[0].default_route = None,
-            &[("network.vpcEndpoints", "\"none\""), ("packages.mirrorUri", "\"s3://my-bucket/m\"")],
+            &[
+                ("network.vpcEndpoints", "\"none\""),
+                ("packages.mirrorUri", "\"s3://my-bucket/m\""),
+                ("presto.version", "483"),
+            ],
             1091,
             "network.vpcEndpoints",
         ),
@@ -330,7 +334,7 @@ fn every_rule_reports_code_and_path() {
 fn reports_used_gateway_endpoint_of_another_stack() {
     let mut world = world();
     world.tables[0].default_route = None;
-    let inputs = inputs(&[("packages.mirrorUri", json!("s3://my-bucket/mirror"))]);
+    let inputs = inputs(&[("packages.mirrorUri", json!("s3://my-bucket/mirror")), ("presto.version", json!(483))]);
     for (table, is_reported) in [("rtb-00000001", true), ("rtb-00000002", false)] {
         world.endpoints = vec![crate::ports::VpcEndpoint {
             service: "com.amazonaws.eu-central-1.s3".into(),
@@ -349,11 +353,11 @@ fn configuration_without_conflicts_passes() {
     let files = [
         ("etc/config.properties", "http-server.http.port=8080\nquery.max-memory=1GB\naccess-control.config-files=a"),
         ("etc/access-control.properties", "access-control.name=read-only"),
-        ("etc/catalog/lake.properties", "connector.name=iceberg\ns3.endpoint=http://127.0.0.1:39999/api/v1/s3"),
+        ("etc/catalog/lake.properties", "connector.name=iceberg\ns3.security-mapping.config-file=etc/s3.json"),
         ("etc/catalog/tpch.properties", "connector.name=tpch"),
     ];
     world.files.insert("conf".into(), files.map(|(name, text)| (name.into(), text.into())).to_vec());
-    // A catalog that only uses Alluxio's endpoint misses the first tier.
+    // A catalog that only has the node's security mapping misses the first tier.
     for (mode, expected) in [("cluster", &[][..]), ("tiered", &[1152])] {
         let inputs = inputs(&[
             ("presto.coordinatorConfiguration", json!("conf")),
@@ -569,8 +573,9 @@ fn every_preflight_code_has_a_test() {
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
     // `access/large.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`, `coordinator_count.rs`,
-    // `snapshots.rs`, `company.rs`, `property_values.rs` and `scaling/capacity.rs`; and `client_suite/guards.rs`.
-    let on_the_simulator = (1168..=1225).collect::<Vec<_>>();
+    // `snapshots.rs`, `company.rs`, `property_values.rs`, `scaling/capacity.rs` and `answers.rs`; and
+    // `client_suite/guards.rs`.
+    let on_the_simulator = (1168..=1228).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

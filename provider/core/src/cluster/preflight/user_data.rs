@@ -1,5 +1,5 @@
-//! Checks that inline properties, limits, LDAP and the key for S3 fit into the nodes' user data. All other inputs fit at
-//! their longest.
+//! Checks that inline properties, limits, LDAP, the key for S3 and the disabled guards fit into the nodes' user data.
+//! All other inputs fit at their longest.
 
 use starburst_schema::codes::input::TOO_LONG;
 use starburst_schema::fields::{access, presto, s3, settings};
@@ -15,7 +15,11 @@ const LIMIT: usize = 14_500;
 
 /// Rejects settings that do not fit.
 pub fn rules(case: &Case<'_>, found: &mut Violations) {
-    let mut fields = settings::FIELDS.iter().copied().chain([&access::LDAP_URL, &s3::SERVER_SIDE_ENCRYPTION]);
+    let mut fields = settings::FIELDS.iter().copied().chain([
+        &access::LDAP_URL,
+        &s3::SERVER_SIDE_ENCRYPTION,
+        &presto::DISABLED_GUARDS,
+    ]);
     let Some(field) = fields.find(|field| case.inputs.is_written(field)) else { return };
     let stack = case.stack(case.inputs);
     let expected = Expected::new(case.plan.template.next_version(), &stack, &case.region);

@@ -57,6 +57,8 @@ pub struct DeriveContext<'a> {
     pub client_address: Option<String>,
     /// The instance type of the existing metastore.
     pub metastore_type: Option<String>,
+    /// The release of PrestoDB that the stack names. It is stored, so that a program without the input keeps it.
+    pub prestodb_release: Option<String>,
     /// The generation of the nodes after the operation.
     pub generation: u32,
 }
@@ -115,6 +117,12 @@ pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     }
     if installs_trino(from.inputs) {
         from.fill_in(&presto::VERSION, &mut all, |facts| from.release(facts).map(|release| release.to_string()));
+    } else if !from.plan.changes_engine && !from.plan.changes_any(&[&presto::PACKAGE_URI]) {
+        // After a manual launch, the user data has the template's default even if nodes install something else.
+        from.keep(&presto::VERSION, &mut all);
+    }
+    if let Some((release, parameter)) = from.prestodb_release.clone().zip(presto::RELEASE.parameter) {
+        all.insert(parameter.name.to_owned(), release);
     }
     let mode = from.plan.cache_mode.filter(|_| !from.plan.template.is_custom());
     if let Some((mode, parameter)) = mode.zip(alluxio::MODE.parameter) {
@@ -191,6 +199,8 @@ impl<'a> DeriveContext<'a> {
             basic_resources: false,
             client_address: None,
             metastore_type: prior.and_then(|prior| metastore_type::current(prior, inputs)),
+            prestodb_release: engine::named_prestodb(prior, inputs, &plan.template)
+                .filter(|_| !plan.template.is_custom()),
             generation: match (prior, &facts.stack) {
                 (Some(prior), Some(stack)) => next_generation::choose(prior, plan, stack),
                 (Some(prior), None) if !plan.template.involves_custom() => prior.generation(),
@@ -509,7 +519,7 @@ impl<'a> DeriveContext<'a> {
     fn release(&self, facts: &Facts) -> Option<u32> {
         let leaves_presto = self.plan.changes_engine && self.plan.changes_any(&[&presto::DISTRIBUTION]);
         let is_open = self.is_new() || self.plan.changes_any(&[&presto::PACKAGE_URI]) || leaves_presto;
-        engine::default_release(self.inputs, facts.mirror.as_ref())
+        engine::default_release(self.inputs, &self.plan.template, facts.mirror.as_ref())
             .filter(|_| is_open && facts.custom_template.is_none())
     }
 
@@ -559,6 +569,11 @@ impl<'a> DeriveContext<'a> {
         if let Some(value) = stored.or_else(|| compute(self.facts)) {
             all.insert(parameter.name.to_owned(), value);
         }
+    }
+
+    fn keep(&self, field: &Field, all: &mut BTreeMap<String, String>) {
+        let stored = field.parameter.and_then(|parameter| self.stored.get_key_value(parameter.name));
+        all.extend(stored.map(|(name, text)| (name.clone(), text.clone())));
     }
 
     /// Fills in the image that the program names for all nodes, else the newest one for the role's architecture, unless

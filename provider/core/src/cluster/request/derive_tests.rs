@@ -86,6 +86,7 @@ fn run(
         region: "us-east-1",
         partition: "aws",
         metastore_type: None,
+        prestodb_release: None,
         basic_resources: false,
         generation: 0,
         client_address: (!stored.is_empty()).then(|| "10.0.1.9".to_owned()),
@@ -360,14 +361,17 @@ fn a_new_cluster_gets_the_current_release_of_trino_and_keeps_it() {
     // A stack of an earlier build has the release that its template pins.
     let earlier = BTreeMap::from([("DrainTimeout".to_owned(), "1800".to_owned())]);
     assert_eq!(release(&run(&program, &facts(), &earlier, &["stack.template.version"])), None);
-    // A mirror may contain only the pinned release, and a package determines its own release.
-    for (path, value) in [
-        ("packages.mirrorUri", json!("s3://bucket/mirror")),
-        ("presto.packageUri", json!("s3://bucket/trino-server-479.tar.gz")),
+    // An unread mirror does not select an older release, and a package determines its own.
+    for (path, value, expected) in [
+        ("packages.mirrorUri", json!("s3://bucket/mirror"), current.clone()),
+        ("presto.packageUri", json!("s3://bucket/trino-server-479.tar.gz"), None),
     ] {
         let program = inputs(&[(path, value)]);
-        assert_eq!(release(&created(&program, &facts())), None, "{path}");
+        assert_eq!(release(&created(&program, &facts())), expected, "{path}");
     }
+    // A manual launch has the template's default beside a package. Dropping it would replace the nodes.
+    let packaged = inputs(&[("presto.packageUri", json!("s3://bucket/trino-server-479.tar.gz"))]);
+    assert_eq!(release(&run(&packaged, &facts(), &new, &["stack.tags"])), current);
     // The program's release is stored, so that it stays when the input is removed.
     let pinned = created(&inputs(&[("presto.version", json!(479))]), &facts());
     assert_eq!(release(&run(&program, &facts(), &pinned, &["stack.tags"])).as_deref(), Some("479"));

@@ -149,8 +149,10 @@ fn bundled(data: &RequestData<'_>) -> (TemplateSource, BTreeMap<String, Paramete
     if let Some(version) = template::version(data.state.template_version) {
         let declared = version.parameters();
         all.retain(|name, _| declared.contains(name.as_str()));
-        // Sending a value lets the size-limited template omit its default.
-        for name in version.empty_by_default() {
+        // Sending a value lets the size-limited template omit its default. Without the release, a cluster that has none
+        // would get that of manual launches.
+        let release = fields::presto::VERSION.parameter.map(|parameter| parameter.name);
+        for name in version.empty_by_default().chain(release.filter(|_| version.number >= template::GUARDED)) {
             all.entry(name.to_owned()).or_insert_with(|| ParameterValue::Text(String::new()));
         }
         return (

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{join_all, try_join_all};
 use serde::Serialize;
+use starburst_schema::DerivedParameter;
 use starburst_schema::codes::observe::GONE;
 use starburst_schema::fields::{alluxio, ec2, presto};
 use starburst_schema::node_groups::{NODE_GROUPS, WORKERS};
@@ -19,13 +20,15 @@ pub use self::nodes::Node;
 use self::nodes::Nodes;
 use crate::cluster::apply::preload::Report;
 use crate::cluster::cost;
+use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::engine::{installs_trino, selected};
+use crate::cluster::inputs::engine::{installs_prestodb, installs_trino, selected};
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::observe::coordinators::{catalog_names, split_problems};
 use crate::cluster::observe::list_objects;
 use crate::cluster::observe::read::{all_stacks, describe};
 pub use crate::cluster::outputs::stack_output;
+use crate::cluster::plan::template_bugs::wrong_answers;
 use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::{Ports, Price, Product, Stack};
@@ -33,7 +36,7 @@ use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::template::{
     ACCESS_TAG, CATALOGS_TAG, DEGRADED_STATUS, EXPIRY_TAG, Engine, NEWEST, PRELOAD_TAG, VERSION, WORKER_MAXIMUM,
-    releases,
+    prestodb, releases,
 };
 use crate::time::Timestamp;
 
@@ -82,6 +85,8 @@ pub struct Status {
     pub image_age_seconds: BTreeMap<String, u64>,
     /// At On-Demand prices.
     pub cost_per_hour: Option<Price>,
+    /// The wrong results and lost data that an upgrade of the template would prevent.
+    pub template_bugs: Vec<&'static str>,
 }
 
 /// Returns the stack with this name or ARN.
@@ -125,7 +130,38 @@ pub async fn of(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
         certificate_expires: nodes.tags(EXPIRY_TAG).min().cloned(),
         image_age_seconds: image_ages(ports, stack).await,
         cost_per_hour: cost_per_hour(ports, stack, &nodes).await,
+        template_bugs: template_bugs(ports, stack).await,
     })
+}
+
+async fn template_bugs(ports: Ports<'_>, stack: &Stack) -> Vec<&'static str> {
+    if !is_bundled(stack) || is_guarded(stack) {
+        return Vec::new();
+    }
+    let resolved = list_objects::resolve(ports, stack, VERSION).await;
+    let inputs = inputs_of(resolved.as_ref().map_or(stack, |(resolved, _)| resolved));
+    let mode = CacheMode::parse(inputs.written(&alluxio::MODE)).unwrap_or(CacheMode::Cluster);
+    wrong_answers(&inputs, engine_of(stack), Some(mode))
+}
+
+/// Returns whether the template has version [`crate::template::GUARDED`] or later, by a parameter that came with it.
+fn is_guarded(stack: &Stack) -> bool {
+    stack.parameters.contains_key(DerivedParameter::Drain.name())
+}
+
+fn engine_of(stack: &Stack) -> Option<Engine> {
+    let mut stack = stack.clone();
+    if is_guarded(&stack) {
+        NEWEST.add_left_out(&mut stack.parameters);
+    }
+    let inputs = inputs_of(&stack);
+    if installs_trino(&inputs) {
+        is_bundled(&stack).then(|| Engine::trino(inputs.count(&presto::VERSION).unwrap_or(releases::DEFAULT)))
+    } else if installs_prestodb(&inputs) && !inputs.is_written(&presto::RELEASE) {
+        Engine::of_package(&prestodb::file(prestodb::DEFAULT))
+    } else {
+        selected(&inputs)
+    }
 }
 
 async fn read_nodes(ports: Ports<'_>, stack: &Stack) -> Result<Nodes, Failure> {
@@ -197,12 +233,10 @@ async fn summary(ports: Ports<'_>, stack: &Stack, nodes: &Nodes) -> Result<Summa
     let name = stack_output(stack, WORKER_AUTO_SCALING_GROUP_NAME);
     let workers = stack_groups::named(&nodes.groups, WORKERS.name)
         .or_else(|| nodes.groups.values().find(|group| name.as_ref() == Some(&group.name)));
-    let trino = || Engine::trino(inputs.count(&presto::VERSION).unwrap_or(releases::DEFAULT));
-    let engine = if installs_trino(&inputs) { is_bundled(stack).then(trino) } else { selected(&inputs) };
     Ok(Summary {
         name: stack.name.clone(),
         status: stack.status.clone(),
-        engine: engine.map(|engine| engine.to_string()),
+        engine: engine_of(stack).map(|engine| engine.to_string()),
         coordinators: inputs
             .count(&ec2::HA_COORDINATOR_COUNT)
             .filter(|_| inputs.is_written(&ec2::HA_COORDINATOR_COUNT)),

@@ -11,12 +11,13 @@ use super::{Rule, View, Violations};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::catalogs::Line;
 use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::selected;
 use crate::failure::Message;
 use crate::template::{Capability, Engine};
 
 /// The rules.
-pub static RULES: &[Rule] = &[releases, package, inputs, catalogs, file_cache];
+pub static RULES: &[Rule] = &[releases, package, inputs, release];
 
 /// The inputs that need a capability.
 static NEEDS: [(&Field, Capability); 13] = [
@@ -80,9 +81,20 @@ fn inputs(view: &View<'_>, found: &mut Violations) {
     }
 }
 
-fn catalogs(view: &View<'_>, found: &mut Violations) {
-    let Some(engine) = selected(view) else { return };
-    let (all, metastore) = (view.value(&CATALOGS), view.text(&hive_metastore::TYPE).unwrap_or_default());
+fn release(view: &View<'_>, found: &mut Violations) {
+    if let Some(engine) = selected(view) {
+        of_release(view, engine, found);
+    }
+}
+
+/// Rejects the catalogs and the cache mode that this release does not support.
+pub fn of_release(inputs: &Inputs, engine: Engine, found: &mut Violations) {
+    catalogs(inputs, engine, found);
+    file_cache(inputs, engine, found);
+}
+
+fn catalogs(inputs: &Inputs, engine: Engine, found: &mut Violations) {
+    let (all, metastore) = (inputs.value(&CATALOGS), inputs.text(&hive_metastore::TYPE).unwrap_or_default());
     for connector in connectors(&all) {
         let (path, lines) = (connector.path(), connector.lines(&metastore));
         let has_type = |kind: &str| lines.contains(&Line::Property("iceberg.catalog.type".into(), kind.into()));
@@ -94,7 +106,7 @@ fn catalogs(view: &View<'_>, found: &mut Violations) {
             "iceberg" if has_type("rest") => {
                 (Capability::IcebergRest, "use an Iceberg REST catalog", "use a Hive metastore")
             }
-            "mysql" if view.at(&path.key("tls")).as_text() == Some("verify") => {
+            "mysql" if inputs.at(&path.key("tls")).as_text() == Some("verify") => {
                 (Capability::MysqlVerify, "verify the name of a MySQL server", "set `tls` to `require`")
             }
             _ => continue,
@@ -106,9 +118,9 @@ fn catalogs(view: &View<'_>, found: &mut Violations) {
     }
 }
 
-fn file_cache(view: &View<'_>, found: &mut Violations) {
-    let Some(mode) = CacheMode::parse(&view.value(&alluxio::MODE)).filter(|mode| mode.uses_trino()) else { return };
-    if let Some(engine) = selected(view).filter(|engine| engine.lacks(Capability::FileCache)) {
+fn file_cache(inputs: &Inputs, engine: Engine, found: &mut Violations) {
+    let Some(mode) = CacheMode::parse(&inputs.value(&alluxio::MODE)).filter(|mode| mode.uses_trino()) else { return };
+    if engine.lacks(Capability::FileCache) {
         let message =
             format!("`{}` needs Trino 464 or PrestoDB 0.288 or later, and the engine is {engine}", mode.name());
         let instead = Message::new("use `cluster`, or a later release");

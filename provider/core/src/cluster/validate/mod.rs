@@ -41,6 +41,7 @@ mod leaf_tests;
 #[cfg(test)]
 mod tests;
 
+pub use engine::of_release;
 pub use engine_settings::SET_BY_LIMITS;
 pub use leaf::takes;
 pub use names::settle as settle_name;

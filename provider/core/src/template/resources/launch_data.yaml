@@ -1,6 +1,7 @@
 # The parts of the launch templates that no field declares. sdk-gen puts them into launch_template.yaml.
 
 # Lines of user data. `ref` is a resource, a derived parameter, or a variable of Fn::Sub that `value` defines.
+# Several names, separated by spaces, give a list with commas.
 settings:
   - {name: logs, roles: [coordinator, worker, metastore, superset], ref: LogGroup}
   - {name: shared_secret, roles: [coordinator, worker], ref: SharedSecret}
@@ -36,8 +37,8 @@ settings:
     value: {Fn::If: [SupersetLogsIn, {Fn::Sub: "${DnsName}:${PrestoHttpsPort}"}, ""]}
 
   # No node reads these. CloudFormation replaces nodes only if their launch template changes.
-  - {name: revision, roles: [coordinator, worker, metastore], ref: SecretsRevision}
-  - {name: passwords_revision, roles: [coordinator, worker], ref: PasswordsRevision}
+  - {name: revision, roles: [coordinator, worker], ref: SecretsRevision PasswordsRevision}
+  - {name: revision, roles: [metastore], ref: SecretsRevision}
   - {name: password_revision, roles: [metastore], ref: MetastoreSecretsRevision}
   - name: market
     roles: [worker]

@@ -20,6 +20,13 @@ CatalogsAsFiles:
   Assertions:
     - Assert: {Fn::Not: [{Fn::Equals: [{Ref: CatalogFiles}, ""]}]}
       AssertDescription: Catalogs is only a record of the plugin. Write the catalogs into CatalogFiles.
+EngineWithoutCache:
+  RuleCondition: {Fn::Not: [{Fn::Equals: [{Ref: AlluxioMode}, cluster]}]}
+  Assertions:
+    - Assert: {Fn::Not: [{Fn::Equals: [{Ref: PrestoDistribution}, prestosql]}]}
+      AssertDescription: PrestoSQL needs AlluxioMode = cluster.
+    - Assert: {Fn::Or: [{Fn::Not: [{Fn::Equals: [{Ref: PrestoDistribution}, prestodb]}]}, {Fn::Not: [{Fn::Equals: [{Ref: PrestoPackageURI}, ""]}]}, {Fn::Not: [{Fn::Contains: [["", "0.287"], {Ref: PrestoRelease}]}]}]}
+      AssertDescription: Set PrestoRelease, such as 0.296. Without it nodes install 0.287, which needs AlluxioMode = cluster.
 WorkerVolume:
   RuleCondition: {Fn::Or: [{Fn::Equals: [{Ref: WorkerMountVolume}, "yes"]}, {Fn::Not: [{Fn::Equals: [{Ref: WorkerVolumeSize}, ""]}]}, {Fn::Equals: [{Ref: AlluxioStorageMedium}, volume]}]}
   Assertions:
