@@ -74,10 +74,12 @@ fn by_pulumi(origin: Origin) -> Result<()> {
 
     install(&plugin::pulumi()?, folder.path())?;
     let output = project.preview(&["--expect-no-changes"])?.success()?.text();
-    ensure!(
-        output.contains("SB1173") && (output.contains("Alluxio's jars") || output.contains("HAProxy")),
-        "the bugs of its template are not listed:\n{output}"
-    );
+    let bug = match project.stack_export()?.to_string() {
+        state if state.contains(r#""templateVersion":6"#) => "count(DISTINCT)",
+        state if state.contains(r#""templateVersion":5"#) => "HAProxy",
+        _ => "Alluxio's jars",
+    };
+    ensure!(output.contains("SB1173") && output.contains(bug), "the bugs of its template are not listed:\n{output}");
     project.refresh()?.success()?;
     project.preview(&["--expect-no-changes"])?.success()?;
 

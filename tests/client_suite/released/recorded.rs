@@ -16,7 +16,7 @@ use crate::clients::wait_for;
 use crate::programs::states::{RECORD, about};
 
 /// The template versions with which the released plugins create stacks.
-pub const VERSIONS: [u32; 4] = [2, 3, 4, 5];
+pub const VERSIONS: [u32; 5] = [2, 3, 4, 5, 6];
 
 /// Key of the SHA-256 of the template, in the recording of a stack that was created with a shortened one.
 const SHORTENED: &str = "shortenedTemplate";
