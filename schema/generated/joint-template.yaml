@@ -1341,12 +1341,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 8ed9d86e53f572830e359a5222ebbf2dadadbc3e3304c2ba85ca7599f5244c9b && exec bash node.sh boot
+        sha256sum node.sh | grep -q 3ed4951ce7e8c36ed6b46bdd62a2427dbdb338addd83f539076adf8a5679ff52 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
-        [ "$plain" ] || start PackedNodeScript7{A..E} || plain=1
-        [ "$plain" ] && ! start NodeScript7{A..U} && plain=
+        [ "$plain" ] || start PackedNodeScript7{A..F} || plain=1
+        [ "$plain" ] && ! start NodeScript7{A..V} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -3893,8 +3893,8 @@ Resources:
         from starburst_node import paths
         from starburst_node.constants import ALLUXIO_JOURNAL_PORT
         from starburst_node.errors import NodeError
-        from starburst_node.node import tolerated
         from starburst_node.render.alluxio import JOURNAL
+        from starburst_node.settings import without_guard
         from starburst_node.system import alluxio, files
         from starburst_node.system.log import log
 
@@ -3954,7 +3954,7 @@ Resources:
             log.info("Alluxio's journal %s, so it was moved to %s", cause, target)
 
 
-        def create(*, has_workers):
+        def create(*, has_workers, is_guarded):
 
 
 
@@ -3962,13 +3962,20 @@ Resources:
 
             files.remove(FIRST_BACKUP.parent)
             files.give("presto", JOURNAL, FIRST_BACKUP.parent)
-
-            if has_workers and any(paths.ALLUXIO.glob("lib/alluxio-underfs-local-*.jar")):
-
-                first = 2**32 + int(time.time() * 1000) % 2**38
-                with tolerated("the new journal may reuse the IDs of cached blocks"):
-                    alluxio.tool(str(PROGRAM), str(FIRST_BACKUP), str(first))
+            if has_workers and is_guarded:
+                try:
+                    _write_first_backup()
+                except NodeError as error:
+                    raise NodeError(f"the guard block-ids failed; {without_guard('block-ids')}; {error}") from None
             alluxio.tool("alluxio.cli.Format", "MASTER")
+
+
+        def _write_first_backup():
+            if not any(paths.ALLUXIO.glob("lib/alluxio-underfs-local-*.jar")):
+                raise NodeError("this package of Alluxio cannot read a local backup")
+
+            first = 2**32 + int(time.time() * 1000) % 2**38
+            alluxio.tool(str(PROGRAM), str(FIRST_BACKUP), str(first))
 
 
         def _bytes():
@@ -4103,7 +4110,7 @@ Resources:
 
             def _start(self):
                 if journal.is_empty():
-                    journal.create(has_workers=self._has_workers)
+                    journal.create(has_workers=self._has_workers, is_guarded=self._settings.has_guard("block-ids"))
                 files.give("presto", render.JOURNAL)
                 restores = journal.FIRST_BACKUP.exists() and RESTORE not in self._site
                 options = [f"-D{RESTORE}=file://{journal.FIRST_BACKUP}"] if restores else []
@@ -4142,7 +4149,7 @@ Resources:
 
 
                 path, exempted = render.mount_point(self._settings), paths.RUN / "alluxio.exempted"
-                if self._settings.is_tiered and not (exempted.exists() and path in leader.mounts):
+                if not (exempted.exists() and path in leader.mounts):
                     alluxio.exempt_proxy_folder_from_sync()
                     exempted.touch()
                 if path in leader.mounts:
@@ -4248,7 +4255,7 @@ Resources:
 
             def _start_proxy(self):
                 if not is_started(PROXY):
-                    options = (*render.ALWAYS_SYNC, *render.FAIL_FAST) if self._settings.is_tiered else ()
+                    options = (*render.ALWAYS_SYNC, *render.FAIL_FAST)
                     start(PROXY, alluxio.command(self._shares.proxy, *options, "alluxio.proxy.AlluxioProxy"))
 
             def _check_proxy(self):
@@ -5053,7 +5060,7 @@ Resources:
             texts, unreadable = catalog_files.prepare(node.aws, context, listed)
             own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
             variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
-            of_cache = {S3_MAPPING.name: catalogs.s3_mapping(settings, context.place)} if settings.has_alluxio else {}
+            of_cache = {S3_MAPPING.name: catalogs.NO_MAPPING} if settings.has_alluxio else {}
             if settings.has_trino_cache:
                 of_cache |= trino_cache.managers(cluster.engine, shares.cache)
                 variables |= trino_cache.variables(cluster.engine, shares.cache)
@@ -5207,9 +5214,10 @@ Resources:
         from __future__ import annotations
 
         import shutil
+        from collections.abc import Iterator
 
         from starburst_node import paths
-        from starburst_node.engines.base import Engine
+        from starburst_node.boot.extensions import Extension
         from starburst_node.errors import NodeError
         from starburst_node.render import properties, trino
         from starburst_node.render.encryption import own_settings
@@ -5229,74 +5237,222 @@ Resources:
                     original.replace(jar)
                 if not settings.sse:
                     continue
-                classes = java.compile_classes(alluxio.JAVA, [jar], HANDLER)
+                classes = java.compile_classes(alluxio.JAVA, [jar], {HANDLER: java.source(HANDLER)})
                 shutil.copy(jar.replace(original), jar)
                 java.add_to_jar(jar, {**classes, java.HANDLERS: HANDLER, **_resource(settings.sse)})
 
 
-        def configure_exchange(settings, engine):
+        def extensions(settings):
 
-            jar = paths.TRINO / "plugin/exchange-filesystem/starburst-encryption.jar"
-            jar.unlink(missing_ok=True)
             text = files.read(paths.TRINO_ETC / trino.EXCHANGE_MANAGER) if settings.sse and settings.exchange else ""
             config = own_settings(properties.read(text))
             by_type = {"S3": "AES256", "KMS": config.get("exchange.s3.sse.kms-key-id")}
             if value := by_type.get(config.get("exchange.s3.sse.type", "").upper()):
-                classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), INTERCEPTOR)
-                java.add_to_jar(jar, {**classes, java.INTERCEPTORS: INTERCEPTOR, **_resource(value)})
+                error = "s3.serverSideEncryption does not work with presto.exchangeUri in this release"
+                resources = {java.INTERCEPTORS: f"{INTERCEPTOR}\n", **_resource(value)}
+                yield Extension(INTERCEPTOR, paths.TRINO / "plugin/exchange-filesystem", error=error, resources=resources)
 
 
         def _resource(encryption):
             return {"starburst-encryption.properties": properties.write({"sse": encryption})}
         EOF
-        cat >starburst_node/boot/glue_commits.py <<'EOF'
+        cat >starburst_node/boot/extensions.py <<'EOF'
 
 
         from __future__ import annotations
 
+        import re
+        import shutil
+        from collections import defaultdict
+        from collections.abc import Iterable, Mapping, Sequence
+        from dataclasses import dataclass, field
+        from pathlib import Path
+
         from starburst_node import paths
         from starburst_node.engines.base import Engine
-        from starburst_node.node import tolerated
-        from starburst_node.settings import TrinoSettings
-        from starburst_node.system import java
+        from starburst_node.errors import NodeError
+        from starburst_node.node import Node
+        from starburst_node.render import properties
+        from starburst_node.settings import without_guard
+        from starburst_node.system import files, java, process
+        from starburst_node.system.log import log
 
-        HANDLER = "GlueCommits"
+        JAR = "starburst-node.jar"
+
+        ADDED = re.compile(r"starburst-(node|alluxio-routes|encryption|glue-commits|iceberg-lengths|transactional-tables)\.jar")
+        ORIGINALS = ".originals"
+        ENGINE_JAR = re.compile(r"(^|_)(trino|presto|starburst)-")
+        GUARDED_PLUGIN = """
+        public class Guarded{name} extends {plugin} {{
+            @Override
+            public Iterable<{spi}.connector.ConnectorFactory> getConnectorFactories() {{
+                return Guards.around(super.getConnectorFactories());
+            }}
+        }}
+        """
 
 
-        def configure(settings, engine):
+        @dataclass(frozen=True)
+        class Extension:
 
-            jar = paths.TRINO / "plugin/iceberg/starburst-glue-commits.jar"
 
-            jar.unlink(missing_ok=True)
-            if settings.role != "coordinator" or not engine.overwrites_glue_commits:
-                return
-            with tolerated("concurrent commits to an Iceberg table in AWS Glue can overwrite each other"):
-                java.add_handler(engine.java, jar, HANDLER)
+            name: str
+            folder: Path
+
+            guard: str = ""
+
+            error: str = ""
+            problem: str = ""
+
+            resources: Mapping[str, str] = field(default_factory=dict)
+
+            wraps_plugin: bool = False
+
+            @property
+            def replaced_class(self):
+                package = re.match(r"package (\S+);", java.source(self.name))
+                return f"{package[1].replace('.', '/')}/{self.name}.class" if package else ""
+
+
+        def remove_all():
+
+            for jar in paths.TRINO.glob("plugin/**/starburst-*.jar"):
+                if ADDED.fullmatch(jar.name):
+                    jar.unlink()
+            for original in list(paths.TRINO.glob(f"{ORIGINALS}/**/*.jar")):
+                jar = paths.TRINO / original.relative_to(paths.TRINO / ORIGINALS)
+                if jar.exists():
+                    original.replace(jar)
+            files.remove(paths.TRINO / ORIGINALS)
+
+
+        def install(node, engine, extensions):
+            try:
+                jars = _build(engine, extensions)
+            except NodeError:
+                failed = [one for one in extensions if not _fits(engine, one)]
+                _require(engine, failed)
+                node.report_problem("extensions", "; ".join(sorted({one.problem for one in failed if one.problem})))
+                jars = _build(engine, [one for one in extensions if one not in failed])
+            for jar, entries in jars.items():
+                if jar.exists():
+
+                    original = paths.TRINO / ORIGINALS / jar.relative_to(paths.TRINO)
+                    original.parent.mkdir(parents=True, exist_ok=True)
+                    shutil.copy(jar.replace(original), jar)
+                java.add_to_jar(jar, entries)
+
+
+        def _require(engine, failed):
+            errors = sorted({one.error for one in failed if one.error})
+            if guards := ", ".join(sorted({one.guard for one in failed if one.guard})):
+                errors.append(f"a guard does not fit this release of {engine.title}; {without_guard(guards)}")
+            if errors:
+                raise NodeError("; ".join(errors))
+
+
+        def _fits(engine, extension):
+            try:
+                _build(engine, [extension])
+            except NodeError as error:
+                log.info("%s: %s", extension.name, error.output if isinstance(error, process.ProcessError) else error)
+                return False
+            return True
+
+
+        def _build(engine, extensions):
+
+            if not extensions:
+                return {}
+            jars: dict[Path, dict[str, bytes]] = defaultdict(dict)
+            sources = {one.name: java.source(one.name) for one in extensions}
+            services = f"META-INF/services/{engine.spi}.Plugin"
+            for folder in {one.folder for one in extensions if one.wraps_plugin}:
+                for jar, listed in _jars_with(folder, services).items():
+                    plugins = {one.rpartition(".")[2]: one for one in re.findall(r"(?m)^\s*([\w.]+)", listed.decode())}
+                    for name, plugin in plugins.items():
+                        sources[f"Guarded{name}"] = GUARDED_PLUGIN.format(name=name, plugin=plugin, spi=engine.spi)
+                    jars[jar][services] = properties.lines(f"Guarded{name}" for name in plugins).encode()
+            classes = java.compile_classes(engine.java, _libraries(one.folder for one in extensions), sources)
+            for one in extensions:
+                if replaced := one.replaced_class:
+                    for jar in _jars_with(one.folder, replaced):
+                        jars[jar][replaced] = classes[replaced]
+                    continue
+                entries = jars[one.folder / JAR]
+                entries.update((name, content) for name, content in classes.items() if "/" not in name)
+                for name, text in one.resources.items():
+                    entries[name] = entries.get(name, b"") + text.encode()
+            return jars
+
+
+        def _jars_with(folder, entry):
+
+            own = (jar for jar in folder.glob("*.jar") if ENGINE_JAR.search(jar.name))
+            if found := {jar: content for jar in own if (content := java.read_entry(jar, entry))}:
+                return found
+            raise NodeError(f"no jar in {folder} has {entry}")
+
+
+        def _libraries(folders):
+
+            searched = dict.fromkeys([*folders, paths.TRINO / "lib"])
+            return list({jar.name: jar for folder in searched for jar in sorted(folder.glob("*.jar"))}.values())
         EOF
-        cat >starburst_node/boot/iceberg_lengths.py <<'EOF'
+  NodeScript7D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
+        cat >starburst_node/boot/guards.py <<'EOF'
 
 
         from __future__ import annotations
 
+        from collections.abc import Iterator
+        from pathlib import Path
+
         from starburst_node import paths
+        from starburst_node.boot.extensions import Extension
         from starburst_node.engines.base import Engine
-        from starburst_node.node import tolerated
         from starburst_node.settings import TrinoSettings
-        from starburst_node.system import java
+        from starburst_node.system.java import HANDLERS
 
-        INTERCEPTOR = "IcebergLengths"
+        HIVE, ICEBERG, DELTA = ("hive", "hive-hadoop2", "lakehouse"), ("iceberg", "lakehouse"), ("delta-lake", "lakehouse")
+
+        OF_CONNECTORS = {
+            "DeletionVectors": DELTA,
+            "HiveBuckets": HIVE,
+            "HiveColumns": HIVE,
+            "ReadOnlyIceberg": ICEBERG,
+            "RepeatedCommits": ICEBERG,
+            "TableFolders": ICEBERG + DELTA,
+        }
+
+        OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
+
+        OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi")}
 
 
-        def configure(settings, engine):
+        def extensions(settings, engine):
+            for guard, name in engine.guards():
+                if not settings.has_guard(guard):
+                    continue
+                if name in OF_PLUGINS:
+                    yield from (Extension(name, folder, guard) for folder in _plugins(OF_PLUGINS[name]))
+                elif name not in OF_SDK and name not in OF_CONNECTORS:
+                    yield Extension(name, paths.TRINO / "lib", guard)
+                elif settings.role == "coordinator" and name in OF_SDK:
+                    for folder in _plugins(OF_SDK[name]):
+                        yield Extension(name, folder, guard, resources={HANDLERS: f"{name}\n"})
+                elif settings.role == "coordinator":
+                    listed = {"starburst-engine.properties": f"spi={engine.spi}\n"}
+                    listed["starburst-guards.properties"] = f"{name}={guard}\n"
+                    for folder in _plugins(OF_CONNECTORS[name]):
+                        yield Extension(name, folder, guard, resources=listed, wraps_plugin=True)
 
-            jar = paths.TRINO / "plugin/iceberg/starburst-iceberg-lengths.jar"
 
-            jar.unlink(missing_ok=True)
-            if settings.role != "coordinator" or not settings.has_trino_cache or not engine.supports("s3-application-id"):
-                return
-            with tolerated("each query asks S3 for the lengths of Iceberg's metadata files"):
-                classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), INTERCEPTOR)
-                java.add_to_jar(jar, {**classes, java.INTERCEPTORS: INTERCEPTOR})
+        def _plugins(names):
+            return [folder for name in dict.fromkeys(names) if (folder := paths.TRINO / "plugin" / name).is_dir()]
         EOF
         cat >starburst_node/boot/metastore.py <<'EOF'
 
@@ -5425,10 +5581,6 @@ Resources:
                 output.seek(0)
                 return output.read()
         EOF
-  NodeScript7D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/preparation.py <<'EOF'
 
 
@@ -5640,119 +5792,95 @@ Resources:
         from __future__ import annotations
 
         import re
-        from collections.abc import Iterable, Mapping
-        from dataclasses import replace
+        from collections.abc import Iterator
         from pathlib import Path
 
-        from starburst_node import partitions, paths
+        from starburst_node import paths
+        from starburst_node.boot.extensions import Extension
+        from starburst_node.constants import CACHE_PORT
         from starburst_node.errors import NodeError
-        from starburst_node.facts import Place
         from starburst_node.node import Cluster
         from starburst_node.preload import routes
-        from starburst_node.render import catalogs, encryption, properties
+        from starburst_node.render import catalogs, encryption
         from starburst_node.render.s3_settings import own_setting
-        from starburst_node.settings import TrinoSettings
-        from starburst_node.system import files, java, process
+        from starburst_node.settings import TrinoSettings, without_guard
+        from starburst_node.system import files
         from starburst_node.system.java import HANDLERS, INTERCEPTORS
         from starburst_node.system.log import log
 
-        JAR = "starburst-alluxio-routes.jar"
-        ROOT_MOUNT = "starburst-root-mount.properties"
         PLUGINS = ("hive", "hive-hadoop2", "iceberg")
+        S3_INTERFACE = re.compile(rf"(127\.0\.0\.1|localhost)\\?:{CACHE_PORT}\b")
+        BYPASSED = "nothing is read through Alluxio, because the route does not fit this release"
 
 
-        def configure(settings, cluster, access_key):
-
-            for jar in paths.TRINO.glob(f"plugin/**/{JAR}"):
-                jar.unlink()
-            texts = {file: files.read(file) for file in paths.TRINO_ETC.glob("catalog/*.properties")}
+        def configure(settings, cluster):
+            texts = _catalogs()
+            if settings.has_alluxio and settings.has_guard("alluxio-reads"):
+                _refuse_own_routes({**texts, paths.S3_MAPPING: files.read(paths.S3_MAPPING)})
+            is_routed = settings.has_alluxio and _is_native(cluster)
             for file, text in texts.items():
-                with_defaults = catalogs.with_hive_defaults(cluster.engine, text)
-                texts[file] = encryption.for_catalog(settings, cluster.engine, with_defaults)
-                if texts[file] != text:
-                    files.write_as("presto", file, texts[file])
-            if not settings.has_alluxio:
-                return
-            is_native = "native-s3" in cluster.engine.file_systems
-            for file, text in texts.items() if is_native else ():
-                if (routed := routes.of_catalog(file.stem, text, settings, cluster)) != text:
-                    files.write_as("presto", file, routed)
-            if settings.is_tiered and settings.role == "coordinator":
-                return
-            if is_native:
-                _add_interceptors(settings, cluster)
-            else:
-                _add_handler(settings, cluster, texts, access_key)
+                complete = encryption.for_catalog(settings, cluster.engine, catalogs.with_workarounds(cluster.engine, text))
+                if is_routed:
+                    complete = routes.of_catalog(file.stem, complete, settings, cluster)
+                if complete != text:
+                    files.write_as("presto", file, complete)
+            if settings.mode == "cluster" and settings.role == "worker":
+                routes.read_through_alluxio([settings.root] if routes.is_generated() else [])
 
 
-        def _add_interceptors(settings, cluster):
+        def _refuse_own_routes(texts):
 
-            folders = _folders_with("*sdk-core-2*.jar")
-            names = ["AlluxioReads"] if settings.is_tiered else ["AlluxioReads", "AlluxioListings"]
-            resources = {INTERCEPTORS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
-            if not folders:
-                return _bypass_alluxio(settings, cluster, "no connector has version 2 of the AWS SDK")
-            try:
-                return _install(cluster, folders, names, resources)
-            except (NodeError, OSError) as error:
-                is_on_all_nodes = isinstance(error, process.ProcessError) and re.search(r"\.java:\d+: error", error.output)
-
-                if not settings.is_tiered and not is_on_all_nodes:
-                    raise
-                return _bypass_alluxio(settings, cluster, f"the interceptors for the AWS SDK do not compile: {error}")
+            names = [file.name for file, text in texts.items() if S3_INTERFACE.search(re.sub(r"(?m)^\s*[#!].*", "", text))]
+            if names:
+                raise NodeError(
+                    f"{', '.join(sorted(names))}: requests to Alluxio's S3 interface can give wrong results; "
+                    f"remove that endpoint, or, {without_guard('alluxio-reads')}"
+                )
 
 
-        def _bypass_alluxio(settings, cluster, cause):
+        def extensions(settings, cluster, access_key):
 
-            if routes.is_generated(settings, cluster.place):
-                log.info("nothing is read through Alluxio: %s", cause)
-                direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
-                files.update(paths.S3_MAPPING, direct, reader="presto")
+            if settings.role == "coordinator":
+                yield from _iceberg_lengths(settings, cluster)
+            elif settings.has_alluxio and _is_native(cluster):
+                for folder in _folders_with("*sdk-core-2*.jar"):
+                    yield Extension("AlluxioReads", folder, problem=BYPASSED, resources={INTERCEPTORS: "AlluxioReads\n"})
+            elif settings.has_alluxio and _may_route_all_catalogs(settings, access_key):
+                for folder in _folders_with("**/*aws-java-sdk-s3-*.jar"):
+                    yield Extension("AlluxioRoutes", folder, problem=BYPASSED, resources={HANDLERS: "AlluxioRoutes\n"})
 
 
-        def _add_handler(settings, cluster, texts, access_key):
+        def _iceberg_lengths(settings, cluster):
+
+            folder = paths.TRINO / "plugin/iceberg"
+            if settings.has_trino_cache and cluster.engine.supports("s3-application-id") and folder.is_dir():
+                yield Extension("IcebergLengths", folder, resources={INTERCEPTORS: "IcebergLengths\n"})
 
 
-
-
-            folders = _folders_with("**/*aws-java-sdk-s3-*.jar")
+        def _may_route_all_catalogs(settings, access_key):
 
             obstacles = [
                 f"the catalog {file.stem} sets {name}"
-                for file, text in texts.items()
+                for file, text in _catalogs().items()
                 if (name := own_setting(text, settings, access_key))
             ]
-            if not folders:
-                obstacles.append("no connector has version 1 of the AWS SDK")
-            if not routes.is_generated(settings, cluster.place):
+            if not routes.is_generated():
                 obstacles.append("s3.json was replaced")
             if obstacles:
                 log.info("nothing is read through Alluxio: %s", obstacles[0])
-            else:
-                names = ["AlluxioRoutes"] if settings.is_tiered else ["AlluxioRoutes", "AlluxioListingsV1"]
-                resources = {HANDLERS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
-                _install(cluster, folders, names, resources)
+            return not obstacles
 
 
-        def _root_mount(settings, place):
+        def _is_native(cluster):
+            return "native-s3" in cluster.engine.file_systems
 
-            region = place.root_region or place.region
-            values = {"root": f"{settings.root}/", "region": region, "endpoint": settings.s3_endpoint}
 
-            values["v1-endpoint"] = settings.s3_endpoint or partitions.s3_endpoint(region)
-            return properties.write({name: properties.escape(value) for name, value in values.items()})
+        def _catalogs():
+            return {file: files.read(file) for file in paths.TRINO_ETC.glob("catalog/*.properties")}
 
 
         def _folders_with(pattern):
-            return [jar.parent for name in PLUGINS for jar in paths.TRINO.glob(f"plugin/{name}/{pattern}")]
-
-
-        def _install(cluster, folders, names, resources):
-
-            libraries = [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]
-            classes = java.compile_classes(cluster.engine.java, libraries, *names)
-            for folder in set(folders):
-                java.add_to_jar(folder / JAR, {**classes, **resources})
+            return sorted({jar.parent for name in PLUGINS for jar in paths.TRINO.glob(f"plugin/{name}/{pattern}")})
         EOF
         cat >starburst_node/boot/services.py <<'EOF'
 
@@ -5925,6 +6053,10 @@ Resources:
                 shutil.chown(mounts[0], "presto")
             return folders
         EOF
+  NodeScript7E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/superset.py <<'EOF'
 
 
@@ -6145,10 +6277,6 @@ Resources:
 
         TrinoDialect.get_indexes = _indexes
         EOF
-  NodeScript7E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/topology.py <<'EOF'
 
 
@@ -6195,27 +6323,6 @@ Resources:
             tags = (group.tags.get("starburst:address", "") for group in groups)
             return next(filter(None, [*tags, *(slot.second_address for slot in slots)]), "")
         EOF
-        cat >starburst_node/boot/transactional_tables.py <<'EOF'
-
-
-        from __future__ import annotations
-
-        from starburst_node import paths
-        from starburst_node.engines.base import Engine
-        from starburst_node.node import tolerated
-        from starburst_node.settings import TrinoSettings
-        from starburst_node.system import java
-
-
-        def configure(settings, engine):
-
-            jar = paths.TRINO / "plugin/hive-hadoop2/starburst-transactional-tables.jar"
-
-            jar.unlink(missing_ok=True)
-            if settings.role == "coordinator" and not engine.reads_transactional_tables:
-                with tolerated("transactional Hive tables appear empty"):
-                    java.add_handler(engine.java, jar, "TransactionalTables")
-        EOF
         cat >starburst_node/boot/trino.py <<'EOF'
 
 
@@ -6235,20 +6342,18 @@ Resources:
             alluxio,
             configuration,
             encryption,
-            glue_commits,
-            iceberg_lengths,
+            extensions,
+            guards,
             root_mount,
             s3_routes,
             services,
             storage,
-            transactional_tables,
             trino_cache,
         )
         from starburst_node.boot.preparation import Preparation
         from starburst_node.boot.topology import Topology
         from starburst_node.constants import CATALOGS_TAG
         from starburst_node.decide.catalogs import disabled, refused
-        from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -6295,13 +6400,14 @@ Resources:
             if settings.role == "coordinator":
                 master.publish(node.home, settings, place)
                 _serve_workers(node, place, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
+            extensions.remove_all()
             node.begin("running the bootstrap script")
             configuration.run_script(node, settings)
             configuration.leave_out_missing_agents()
-            s3_routes.configure(settings, cluster, keys.access_key)
-            encryption.configure_exchange(settings, cluster.engine)
+            node.begin("extending the engine")
+            s3_routes.configure(settings, cluster)
 
-            compiled = waiting.in_background(partial(_extend_connectors, settings, cluster.engine))
+            compiled = waiting.in_background(partial(_extend_engine, node, settings, cluster, keys))
             if isinstance(settings, CoordinatorSettings) and settings.has_relay:
                 relay.start(cluster.trino(settings))
             if isinstance(settings, CoordinatorSettings):
@@ -6326,10 +6432,13 @@ Resources:
                 start_worker(node, settings, cluster, keys, shares, started, start_engine)
 
 
-        def _extend_connectors(settings, engine):
-            iceberg_lengths.configure(settings, engine)
-            glue_commits.configure(settings, engine)
-            transactional_tables.configure(settings, engine)
+        def _extend_engine(node, settings, cluster, keys):
+            wanted = [
+                *guards.extensions(settings, cluster.engine),
+                *s3_routes.extensions(settings, cluster, keys.access_key),
+                *encryption.extensions(settings),
+            ]
+            extensions.install(node, cluster.engine, wanted)
 
 
         def start_worker(
@@ -6374,7 +6483,7 @@ Resources:
             if not settings.is_tiered:
                 return settings.has_alluxio
             lacks_workers = cluster.engine.supports("alluxio-client") and not joins_others
-            return lacks_workers or not routes.is_generated(settings, cluster.place)
+            return lacks_workers or not routes.is_generated()
 
 
         def _start_engine(
@@ -6568,6 +6677,10 @@ Resources:
             files.link(paths.CACHE, folder)
             return size - settings.share_of_alluxio(size)
         EOF
+  NodeScript7F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/catalog_files.py <<'EOF'
 
 
@@ -6953,10 +7066,6 @@ Resources:
         cat >starburst_node/decide/__init__.py <<'EOF'
 
         EOF
-  NodeScript7F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/decide/availability.py <<'EOF'
 
 
@@ -7517,6 +7626,10 @@ Resources:
                     return create(distribution, int(found[1]))
             raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
         EOF
+  NodeScript7G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/engines/base.py <<'EOF'
 
 
@@ -7568,8 +7681,7 @@ Resources:
 
             needs_user_header: ClassVar[bool] = False
 
-            overwrites_glue_commits: ClassVar[bool] = False
-            reads_transactional_tables: ClassVar[bool] = True
+            spi: ClassVar[str] = "io.prestosql.spi"
 
             cache_bean: ClassVar[str] = ""
 
@@ -7611,11 +7723,6 @@ Resources:
                         translated["connection-url"] += MYSQL_TLS[mode]
                 return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
 
-            def hive_defaults(self):
-
-
-                return {"hive.parquet.use-column-names": "true"}
-
             def caches(self, catalogs):
 
                 return {}
@@ -7656,6 +7763,15 @@ Resources:
             def supports(self, capability):
                 return capability in self._values("capability")
 
+            def workarounds(self, place):
+
+                pairs = (value.partition("=") for kinds, value in self._workarounds() if place in kinds.split(","))
+                return {name: value for name, is_property, value in pairs if is_property}
+
+            def guards(self):
+
+                return [(guard, value) for guard, value in self._workarounds() if "=" not in value]
+
             def check(self, settings):
 
                 if settings.distribution not in ("", self.distribution):
@@ -7677,6 +7793,9 @@ Resources:
 
             def _values(self, kind):
                 return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]
+
+            def _workarounds(self):
+                return [(row[0], row[1]) for row in tables.rows("workarounds") if any(map(self._is_in, row[3:]))]
 
             def _is_in(self, releases):
                 distribution, _, bounds = releases.partition(":")
@@ -7717,8 +7836,7 @@ Resources:
             has_one_access_control = True
             loads_passwords_late = True
             needs_user_header = True
-            overwrites_glue_commits = True
-            reads_transactional_tables = False
+            spi = "com.facebook.presto.spi"
             cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 
             @staticmethod
@@ -7750,11 +7868,6 @@ Resources:
                 if uri := translated.pop("iceberg.rest-catalog.uri", ""):
                     translated["iceberg.rest.uri"] = uri
                 return translated
-
-            def hive_defaults(self):
-
-
-                return super().hive_defaults() | {"hive.ignore-table-bucketing": "true"}
 
             def caches(self, catalogs):
                 return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}
@@ -7789,6 +7902,7 @@ Resources:
 
         class TrinoEngine(Engine):
             header = "X-Trino"
+            spi = "io.trino.spi"
             keeps_hadoop_s3_defaults = True
             superset_scheme = "trino"
             needs_pyhive = False
@@ -7805,9 +7919,6 @@ Resources:
 
             def catalog(self, config):
                 return dict(config)
-
-            def hive_defaults(self):
-                return {}
 
             def caches(self, catalogs):
                 is_shared = self.supports("shared-file-cache")
@@ -7948,10 +8059,662 @@ Resources:
 
                 return self.uri.partition("?")[0].rpartition("/")[2]
         EOF
-  NodeScript7G:
+        mkdir starburst_node/guards
+        cat >starburst_node/guards/CacheFileSystemFactory.java <<'EOF'
+        package io.trino.filesystem.cache;
+
+        import io.opentelemetry.api.trace.Tracer;
+        import io.trino.filesystem.TrinoFileSystem;
+        import io.trino.filesystem.TrinoFileSystemFactory;
+        import io.trino.filesystem.TrinoInputFile;
+        import io.trino.filesystem.tracing.TracingFileSystemCache;
+        import io.trino.spi.security.ConnectorIdentity;
+        import java.io.IOException;
+        import java.time.Duration;
+        import java.time.Instant;
+        import java.util.Optional;
+
+
+
+
+
+        public final class CacheFileSystemFactory implements TrinoFileSystemFactory {
+
+            private static final Duration MINIMUM_AGE = Duration.ofSeconds(3);
+            private final TrinoFileSystemFactory files;
+            private final TrinoFileSystemCache cache;
+            private final CacheKeyProvider ofConnector;
+
+            public CacheFileSystemFactory(Tracer tracer, TrinoFileSystemFactory files, TrinoFileSystemCache cache, CacheKeyProvider ofConnector) {
+                this.files = files;
+                this.cache = new TracingFileSystemCache(tracer, cache);
+                this.ofConnector = ofConnector;
+            }
+
+            @Override
+            public TrinoFileSystem create(ConnectorIdentity identity) {
+                return new CacheFileSystem(files.create(identity), cache, this::key);
+            }
+
+            private Optional<String> key(TrinoInputFile file) throws IOException {
+
+                if (ofConnector instanceof DefaultCacheKeyProvider && file.lastModified().plus(MINIMUM_AGE).isAfter(Instant.now())) {
+                    return Optional.empty();
+                }
+
+                return ofConnector.getCacheKey(file).map(key -> key + " " + file.location());
+            }
+        }
+        EOF
+        cat >starburst_node/guards/Call.java <<'EOF'
+        import java.lang.reflect.InvocationTargetException;
+        import java.lang.reflect.Method;
+        import java.util.Arrays;
+        import java.util.Map;
+
+
+        final class Call {
+            final Object target;
+            final Method method;
+            final Object[] arguments;
+
+            final Map<?, ?> catalog;
+            private Object answer;
+
+            Call(Object target, Method method, Object[] arguments, Map<?, ?> catalog) {
+                this.target = target;
+                this.method = method;
+                this.arguments = arguments == null ? new Object[0] : arguments;
+                this.catalog = catalog;
+            }
+
+            String name() {
+                return method.getName();
+            }
+
+
+            int indexOf(Class<?> type) {
+                return Arrays.asList(method.getParameterTypes()).indexOf(type);
+            }
+
+            <T> T argument(Class<T> type) {
+                return type.cast(arguments[indexOf(type)]);
+            }
+
+
+            void answer(Object result) {
+                answer = result;
+            }
+
+            Object proceed() throws Throwable {
+                return answer != null ? answer : invoke(target, method, arguments);
+            }
+
+
+            static Object ask(Object target, String name, Object... arguments) throws Throwable {
+                for (Method method : target.getClass().getMethods()) {
+                    if (method.getName().equals(name) && accepts(method, arguments)) {
+                        return invoke(target, method, arguments);
+                    }
+                }
+                throw new NoSuchMethodException(target.getClass().getName() + "." + name);
+            }
+
+            private static boolean accepts(Method method, Object[] arguments) {
+                Class<?>[] types = method.getParameterTypes();
+                boolean accepts = types.length == arguments.length;
+                for (int at = 0; accepts && at < types.length; at++) {
+                    accepts = types[at].isInstance(arguments[at]);
+                }
+                return accepts;
+            }
+
+            private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+                try {
+                    return method.invoke(target, arguments);
+                } catch (InvocationTargetException failure) {
+                    throw failure.getCause();
+                }
+            }
+        }
+        EOF
+        cat >starburst_node/guards/DeletionVectors.java <<'EOF'
+        import io.trino.spi.connector.*;
+        import java.util.Optional;
+
+
+        final class DeletionVectors extends Guard {
+            DeletionVectors() {
+                super("createTable", "beginCreateTable", "beginInsert", "beginMerge", "executeDelete", "truncateTable", "getTableHandleForExecute");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                if (writesDeletionVectors(call)) {
+                    throw refusal("This release of Trino can lose or double rows when it writes a Delta Lake table with deletion "
+                            + "vectors. Use a table without them, another engine, or Trino 484");
+                }
+            }
+
+            private static boolean writesDeletionVectors(Call call) throws Throwable {
+                if (call.indexOf(ConnectorTableMetadata.class) < 0) {
+                    return hasThem(call.argument(ConnectorTableHandle.class));
+                }
+                var created = call.argument(ConnectorTableMetadata.class);
+                var session = call.argument(ConnectorSession.class);
+                return Boolean.TRUE.equals(created.getProperties().get("deletion_vectors_enabled"))
+                        || hasThem(((ConnectorMetadata) call.target).getTableHandle(session, created.getTable(), Optional.empty(), Optional.empty()));
+            }
+
+
+            private static boolean hasThem(ConnectorTableHandle table) throws Throwable {
+                return table != null && table.getClass().getName().endsWith(".DeltaLakeTableHandle")
+                        && (Boolean) Call.ask(Call.ask(table, "getProtocolEntry"), "readerFeaturesContains", "deletionVectors");
+            }
+        }
+        EOF
+        cat >starburst_node/guards/GlueCommits.java <<'EOF'
+        import com.amazonaws.AmazonServiceException;
+        import com.amazonaws.AmazonWebServiceRequest;
+        import com.amazonaws.Request;
+        import com.amazonaws.Response;
+        import com.amazonaws.handlers.HandlerAfterAttemptContext;
+        import com.amazonaws.handlers.HandlerContextKey;
+        import com.amazonaws.handlers.RequestHandler2;
+        import com.amazonaws.protocol.json.JsonClientMetadata;
+        import com.amazonaws.protocol.json.SdkJsonProtocolFactory;
+        import com.amazonaws.services.glue.model.ConcurrentModificationException;
+        import com.amazonaws.services.glue.model.GetTableRequest;
+        import com.amazonaws.services.glue.model.GetTableResult;
+        import com.amazonaws.services.glue.model.Table;
+        import com.amazonaws.services.glue.model.UpdateTableRequest;
+        import com.amazonaws.services.glue.model.transform.GetTableRequestProtocolMarshaller;
+        import java.util.Map;
+        import org.apache.iceberg.exceptions.CommitFailedException;
+        import org.apache.iceberg.exceptions.CommitStateUnknownException;
+
+
+
+
+
+
+        public class GlueCommits extends RequestHandler2 {
+            private static final String LOCATION = "metadata_location";
+            private static final ThreadLocal<Table> LAST_READ = new ThreadLocal<>();
+            private static final HandlerContextKey<Boolean> IS_COMMIT = new HandlerContextKey<>("GlueCommit");
+            private static final HandlerContextKey<Boolean> IS_REDUNDANT = new HandlerContextKey<>("GlueRedundant");
+            private static final HandlerContextKey<Boolean> MAY_BE_STORED = new HandlerContextKey<>("GlueMayBeStored");
+
+            @Override
+            public void afterResponse(Request<?> request, Response<?> response) {
+                if (response.getAwsResponse() instanceof GetTableResult) {
+                    LAST_READ.set(((GetTableResult) response.getAwsResponse()).getTable());
+                }
+            }
+
+            @Override
+            public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
+                if (!(request instanceof UpdateTableRequest)) {
+                    return request;
+                }
+                var update = (UpdateTableRequest) request;
+                String name = update.getTableInput().getName();
+                Map<String, String> written = update.getTableInput().getParameters();
+
+                if (written == null || !written.containsKey(LOCATION)) {
+                    return request;
+                }
+                Table read = LAST_READ.get();
+                boolean isRead = read != null && read.getName().equals(name) && read.getParameters() != null;
+                String base = isRead ? read.getParameters().get(LOCATION) : null;
+                if (written.get(LOCATION).equals(base)) {
+
+                    update.addHandlerContext(IS_REDUNDANT, written.equals(read.getParameters()));
+                } else if (base != null && base.equals(written.get("previous_" + LOCATION))) {
+                    update.addHandlerContext(IS_COMMIT, true);
+                } else {
+
+                    throw new CommitFailedException("The table %s may have changed in AWS Glue", name);
+                }
+                return update.withVersionId(read.getVersionId());
+            }
+
+
+
+            @Override
+            public void beforeRequest(Request<?> request) {
+                if (Boolean.TRUE.equals(request.getHandlerContext(IS_REDUNDANT))) {
+                    var update = (UpdateTableRequest) request.getOriginalRequest();
+                    var get = new GetTableRequest().withCatalogId(update.getCatalogId()).withDatabaseName(update.getDatabaseName());
+                    var json = new SdkJsonProtocolFactory(new JsonClientMetadata().withProtocolVersion("1.1"));
+                    var read = new GetTableRequestProtocolMarshaller(json).marshall(get.withName(update.getTableInput().getName()));
+                    request.getHeaders().putAll(read.getHeaders());
+                    request.setContent(read.getContent());
+                }
+            }
+
+            @Override
+            public void afterAttempt(HandlerAfterAttemptContext attempt) {
+                Exception error = attempt.getException();
+                boolean isRefused = error instanceof AmazonServiceException && ((AmazonServiceException) error).getStatusCode() < 500;
+                if (!isRefused && attempt.getRequest().getHandlerContext(IS_COMMIT) != null) {
+                    attempt.getRequest().addHandlerContext(MAY_BE_STORED, true);
+                }
+            }
+
+            @Override
+            public void afterError(Request<?> request, Response<?> response, Exception error) {
+
+                if (request.getHandlerContext(MAY_BE_STORED) != null) {
+                    throw new CommitStateUnknownException(error);
+                }
+                if (request.getHandlerContext(IS_COMMIT) != null && error instanceof ConcurrentModificationException) {
+                    throw new CommitFailedException(error, "Another writer has changed the table in AWS Glue");
+                }
+            }
+        }
+        EOF
+        cat >starburst_node/guards/Guard.java <<'EOF'
+        import java.util.List;
+
+
+        abstract class Guard {
+
+            final List<String> methods;
+
+            Guard(String... methods) {
+                this.methods = List.of(methods);
+            }
+
+            boolean watches(Call call) {
+                return methods.contains(call.name());
+            }
+
+
+            abstract void check(Call call) throws Throwable;
+
+
+            static Throwable refusal(String message) throws ReflectiveOperationException {
+                Object code = Guards.spi("StandardErrorCode").getField("NOT_SUPPORTED").get(null);
+                Class<?> error = Guards.spi(Guards.SPI.contains("trino") ? "TrinoException" : "PrestoException");
+                return (Throwable) error.getConstructor(Guards.spi("ErrorCodeSupplier"), String.class).newInstance(code, message);
+            }
+        }
+        EOF
+        cat >starburst_node/guards/Guards.java <<'EOF'
+        import java.lang.reflect.Proxy;
+        import java.util.ArrayList;
+        import java.util.Arrays;
+        import java.util.List;
+        import java.util.Map;
+        import java.util.ResourceBundle;
+        import java.util.TreeSet;
+
+
+
+
+
+        final class Guards {
+
+            static final String SPI = ResourceBundle.getBundle("starburst-engine").getString("spi");
+            private static final ResourceBundle LISTED = ResourceBundle.getBundle("starburst-guards");
+
+            private Guards() {}
+
+
+            static <T> Iterable<T> around(Iterable<T> factories) {
+                try {
+                    requireMethods();
+                    var guarded = new ArrayList<T>();
+                    for (T factory : factories) {
+                        guarded.add(guarded(factory, spi("connector.ConnectorFactory"), null));
+                    }
+                    return guarded;
+                } catch (ReflectiveOperationException error) {
+                    throw new IllegalStateException("the guards do not load", error);
+                }
+            }
+
+            static Class<?> spi(String name) throws ClassNotFoundException {
+                return Class.forName(SPI + "." + name);
+            }
+
+
+            private static void requireMethods() throws ReflectiveOperationException {
+                var known = new TreeSet<String>();
+                Arrays.stream(spi("connector.ConnectorMetadata").getMethods()).forEach(method -> known.add(method.getName()));
+                for (Guard guard : newGuards()) {
+                    if (!known.containsAll(guard.methods)) {
+                        String name = LISTED.getString(guard.getClass().getName());
+                        throw new IllegalStateException("the guard " + name + " does not fit this release; to do without it, set presto.disabledGuards");
+                    }
+                }
+            }
+
+            private static List<Guard> newGuards() throws ReflectiveOperationException {
+                var guards = new ArrayList<Guard>();
+                for (String name : new TreeSet<>(LISTED.keySet())) {
+                    guards.add((Guard) Class.forName(name).getDeclaredConstructor().newInstance());
+                }
+                return guards;
+            }
+
+
+            @SuppressWarnings("unchecked")
+            private static <T> T guarded(T target, Class<?> type, Map<?, ?> catalog) throws ReflectiveOperationException {
+                List<Guard> guards = newGuards();
+                Class<?> connector = spi("connector.Connector");
+                Class<?> metadata = spi("connector.ConnectorMetadata");
+                return (T) Proxy.newProxyInstance(Guards.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    var call = new Call(target, method, arguments, catalog);
+                    for (Guard guard : guards) {
+                        if (catalog != null && guard.watches(call)) {
+                            guard.check(call);
+                        }
+                    }
+                    Class<?> returned = method.getReturnType();
+                    if (returned == connector) {
+                        return guarded(call.proceed(), connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
+                    }
+                    return returned == metadata ? guarded(call.proceed(), metadata, catalog) : call.proceed();
+                });
+            }
+        }
+        EOF
+        cat >starburst_node/guards/HiveBuckets.java <<'EOF'
+        import com.facebook.presto.common.predicate.TupleDomain;
+        import com.facebook.presto.spi.*;
+        import com.facebook.presto.spi.connector.ConnectorMetadata;
+        import java.util.List;
+
+
+        final class HiveBuckets extends Guard {
+            HiveBuckets() {
+                super("beginInsert");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                var metadata = (ConnectorMetadata) call.target;
+                var session = call.argument(ConnectorSession.class);
+                var table = metadata.getTableMetadata(session, call.argument(ConnectorTableHandle.class));
+                var buckets = (List<?>) table.getProperties().get("bucketed_by");
+                if (buckets != null && !buckets.isEmpty() && !version(metadata, session, table.getTable()).equals("1")) {
+                    throw refusal("PrestoDB cannot insert into a table with bucketing_version=2, because other engines would miss "
+                            + "the rows. Insert with Trino, or into a table that PrestoDB created");
+                }
+            }
+
+            private static String version(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName table) {
+                var name = new SchemaTableName(table.getSchemaName(), table.getTableName() + "$properties");
+                var properties = metadata.getSystemTable(session, name).orElseThrow();
+                var columns = properties.getTableMetadata().getColumns();
+                try (var row = properties.cursor(null, session, TupleDomain.all())) {
+                    row.advanceNextPosition();
+                    for (int at = 0; at < columns.size(); at++) {
+                        if (columns.get(at).getName().equals("bucketing_version")) {
+                            return row.getSlice(at).toStringUtf8();
+                        }
+                    }
+                }
+                return "1";
+            }
+        }
+        EOF
+  NodeScript7H:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
+        cat >starburst_node/guards/HiveColumns.java <<'EOF'
+        import java.util.Collection;
+        import java.util.Map;
+        import java.util.Set;
+
+
+
+
+
+
+        final class HiveColumns extends Guard {
+            private static final Set<String> BY_POSITION = Set.of("CSV", "RCBINARY", "RCTEXT", "REGEX", "SEQUENCEFILE", "TEXTFILE");
+
+            HiveColumns() {
+                super("dropColumn", "renameColumn");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                Object table = call.arguments[1];
+
+                if (table.getClass().getName().matches(".*\\.(iceberg|deltalake)\\..*")) {
+                    return;
+                }
+                boolean isRename = call.name().equals("renameColumn");
+                if (isRename && isReadByPosition(call, Call.ask(call.target, "getTableMetadata", call.arguments[0], table))) {
+                    return;
+                }
+                throw refusal("Cannot " + (isRename ? "rename" : "drop") + " a column of this Hive table, because its files stay "
+                        + "as they are and would be misread. Copy the table with CREATE TABLE AS SELECT, or use an Iceberg table");
+            }
+
+
+            private static boolean isReadByPosition(Call call, Object metadata) throws Throwable {
+                var properties = (Map<?, ?>) Call.ask(metadata, "getProperties");
+                if (isSet(properties.get("partitioned_by")) || isSet(properties.get("bucketed_by"))) {
+                    return false;
+                }
+                String format = String.valueOf(properties.get("format"));
+                boolean usesOrcNames = isSet(call.catalog.get("hive.orc.use-column-names")) || isSet(properties.get("transactional"));
+                return BY_POSITION.contains(format) || format.equals("ORC") && !usesOrcNames;
+            }
+
+            private static boolean isSet(Object value) {
+                return value instanceof Collection ? !((Collection<?>) value).isEmpty() : Boolean.parseBoolean(String.valueOf(value).trim());
+            }
+        }
+        EOF
+        cat >starburst_node/guards/ReadOnlyIceberg.java <<'EOF'
+        import java.util.Set;
+        import java.util.regex.Pattern;
+
+
+        final class ReadOnlyIceberg extends Guard {
+            private static final Pattern CHANGE =
+                    Pattern.compile("(add|drop|rename|set).*(Column|Field|Constraint|Properties|Comment|Type|Branch|Tag)|create(Branch|Tag)"
+                            + "|begin(Insert|Delete|Update|Merge|Refresh.*|Call.*|StatisticsCollection)|(metadata|execute)Delete|truncateTable");
+
+            ReadOnlyIceberg() {
+                super("beginInsert");
+            }
+
+
+            @Override
+            boolean watches(Call call) {
+                boolean isSafe = Guards.SPI.contains("facebook") && !"glue".equalsIgnoreCase(String.valueOf(call.catalog.get("hive.metastore")).trim());
+                return !isSafe && (CHANGE.matcher(call.name()).matches() || call.name().endsWith("Procedures"));
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                if (call.name().endsWith("Procedures")) {
+
+                    call.answer(Set.of());
+                    return;
+                }
+                throw refusal("This catalog is read-only, because this engine could overwrite another writer's commit to an "
+                        + "Iceberg table. Write with Trino, or list iceberg-commits in presto.disabledGuards if each table has one writer");
+            }
+        }
+        EOF
+        cat >starburst_node/guards/RepeatedCommits.java <<'EOF'
+        import java.util.concurrent.atomic.AtomicBoolean;
+
+
+
+
+
+        final class RepeatedCommits extends Guard {
+            private final AtomicBoolean hasBegun = new AtomicBoolean();
+
+            RepeatedCommits() {
+                super("finishCreateTable", "finishInsert", "finishMerge", "finishRefreshMaterializedView", "finishTableExecute");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                if (hasBegun.getAndSet(true)) {
+                    throw refusal("The commit failed, and a retry could add the rows twice. The query's failed task has the cause. "
+                            + "Check the table before you repeat the statement");
+                }
+            }
+        }
+        EOF
+        cat >starburst_node/guards/ReplaceRedundantJoinWithSource.java <<'EOF'
+        package io.trino.sql.planner.iterative.rule;
+
+        import io.trino.matching.Captures;
+        import io.trino.matching.Pattern;
+        import io.trino.sql.planner.iterative.Rule;
+        import io.trino.sql.planner.plan.JoinNode;
+
+
+        public class ReplaceRedundantJoinWithSource implements Rule<JoinNode> {
+            @Override
+            public Pattern<JoinNode> getPattern() {
+                return Pattern.typeOf(JoinNode.class);
+            }
+
+            @Override
+            public Result apply(JoinNode join, Captures captures, Context context) {
+                return Result.empty();
+            }
+        }
+        EOF
+        cat >starburst_node/guards/SimplifyContinuousInValues.java <<'EOF'
+        package io.trino.sql.ir.optimizer.rule;
+
+        import io.trino.Session;
+        import io.trino.sql.PlannerContext;
+        import io.trino.sql.ir.Expression;
+        import io.trino.sql.ir.optimizer.IrOptimizerRule;
+        import io.trino.sql.planner.Symbol;
+        import io.trino.sql.planner.SymbolAllocator;
+        import java.util.Map;
+        import java.util.Optional;
+
+
+
+
+
+        public class SimplifyContinuousInValues implements IrOptimizerRule {
+            public SimplifyContinuousInValues() {}
+
+            public SimplifyContinuousInValues(PlannerContext context) {}
+
+            public Optional<Expression> apply(Expression expression, Session session, Map<Symbol, Expression> bindings) {
+                return Optional.empty();
+            }
+
+            public Optional<Expression> apply(Expression expression, Session session, SymbolAllocator symbols, Map<Symbol, Expression> bindings) {
+                return Optional.empty();
+            }
+        }
+        EOF
+        cat >starburst_node/guards/TableFolders.java <<'EOF'
+        import io.trino.spi.connector.*;
+        import io.trino.spi.type.BigintType;
+        import java.util.HashMap;
+        import java.util.List;
+        import java.util.Map;
+        import java.util.Optional;
+
+
+
+
+
+        final class TableFolders extends Guard {
+            private static final String LOCATION = "location";
+
+            TableFolders() {
+                super("createTable", "beginCreateTable", "createMaterializedView");
+            }
+
+            @Override
+            void check(Call call) {
+                var metadata = (ConnectorMetadata) call.target;
+                var session = call.argument(ConnectorSession.class);
+                if (call.name().equals("createMaterializedView")) {
+                    checkView(metadata, session, call.argument(SchemaTableName.class), call.argument(Map.class));
+                    return;
+                }
+                boolean hasQuery = call.name().equals("beginCreateTable");
+                int mode = call.indexOf(hasQuery ? boolean.class : SaveMode.class);
+                boolean replaces = call.arguments[mode].equals(hasQuery ? true : SaveMode.REPLACE);
+                var name = call.argument(ConnectorTableMetadata.class).getTable();
+
+                if (replaces && metadata.getTableHandle(session, name, Optional.empty(), Optional.empty()) == null) {
+                    call.arguments[mode] = hasQuery ? false : SaveMode.FAIL;
+                }
+            }
+
+            private static void checkView(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Map<?, ?> ofView) {
+                Object location = ofView.get(LOCATION);
+                if (location == null) {
+                    return;
+                }
+                var current = metadata.getMaterializedView(session, name)
+                        .map(view -> metadata.getMaterializedViewProperties(session, name, view).get(LOCATION));
+                if (current.filter(own -> withoutSlash(own).equals(withoutSlash(location))).isPresent()) {
+                    return;
+                }
+
+                var columns = List.of(new ColumnMetadata("unused", BigintType.BIGINT));
+                var properties = new HashMap<String, Object>();
+                List.of(LOCATION, "format", "format_version").forEach(property -> properties.put(property, ofView.get(property)));
+                metadata.beginCreateTable(session, new ConnectorTableMetadata(name, columns, properties), Optional.empty(), RetryMode.NO_RETRIES, false);
+            }
+
+            private static String withoutSlash(Object location) {
+                return location.toString().replaceAll("/+$", "");
+            }
+        }
+        EOF
+        cat >starburst_node/guards/TransactionalTables.java <<'EOF'
+        import com.amazonaws.Request;
+        import com.amazonaws.Response;
+        import com.amazonaws.handlers.RequestHandler2;
+        import com.amazonaws.services.s3.model.ListObjectsV2Result;
+        import com.amazonaws.services.s3.model.ObjectListing;
+        import java.util.List;
+        import java.util.regex.Pattern;
+
+
+
+
+
+        public class TransactionalTables extends RequestHandler2 {
+
+            private static final Pattern FOLDER = Pattern.compile("(^|/)(base|(delete_)?delta_\\d{7})_\\d{7}(_\\d{4})?(_v\\d+)?/$");
+
+            @Override
+            public void afterResponse(Request<?> request, Response<?> response) {
+                if (response.getAwsResponse() instanceof ObjectListing) {
+                    check(((ObjectListing) response.getAwsResponse()).getCommonPrefixes());
+                } else if (response.getAwsResponse() instanceof ListObjectsV2Result) {
+                    check(((ListObjectsV2Result) response.getAwsResponse()).getCommonPrefixes());
+                }
+            }
+
+            private static void check(List<String> folders) {
+                for (String folder : folders) {
+                    if (FOLDER.matcher(folder).find()) {
+                        throw new UnsupportedOperationException(
+                            "PrestoDB cannot read a transactional (ACID) Hive table; use Trino for " + folder);
+                    }
+                }
+            }
+        }
+        EOF
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -8296,7 +9059,6 @@ Resources:
         capability s3-application-id trino:468-
         capability s3-cross-region-access trino:476-
         capability metastore-read-timeout trino:460-
-        capability s3-socket-timeout trino:477-
         capability sigv4-security trino:477-
         capability s3-auth-type trino:483-
         # Workers register at /v1/announce, and no longer through `discovery.http-client`.
@@ -8365,6 +9127,10 @@ Resources:
         oidc presto.authentication.oidc.scopes http-server.authentication.oauth2.scopes
         oidc - http-server.authentication.oauth2.oidc.*
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/packages/superset.txt <<'EOF'
         # The packages of Superset, as uv resolves them for the day in boot/superset.py. Exact versions also work if yanked.
         alembic==1.18.4
@@ -8529,6 +9295,41 @@ Resources:
         # The engine of nodes without `presto.version` and `presto.packageUri`: URI and SHA-256.
         https://repo1.maven.org/maven2/io/trino/trino-server/476/trino-server-476.tar.gz cfd5accde17e8ebd251eeeb78aed1f490e77bb3a164d95a0f454bf8a7c1cbd3f
         EOF
+        cat >starburst_node/packages/workarounds.txt <<'EOF'
+        # What nodes do about the engines' bugs that give wrong results or lose data. A user's own property wins.
+        #
+        # KIND VALUE ISSUE RELEASES..., with releases as in `engines.txt`. The last one is the last with the bug.
+        # The issue is in the engine's repository, and `-` if it has none. The kinds are:
+        #   server      a property of coordinators
+        #   CONNECTORS  a property of these connectors' catalogs
+        #   a guard     a class of the folder `guards`, under its name in `presto.disabledGuards`
+
+        # `PRE_AGGREGATE` is slower, and `SINGLE_STEP` keeps all values of a group on one worker.
+        server optimizer.distinct-aggregations-strategy=MARK_DISTINCT 29095 trino:454-483
+        server optimizer.push-aggregation-through-outer-join=false 30989 trino:0-483
+        iceberg,lakehouse iceberg.incremental-refresh-enabled=false 30990,31257 trino:453-483
+        hive,delta_lake,hudi,lakehouse parquet.use-column-index=false 30906 trino:400-483
+        # Trino keeps a table's snapshot even if another program has created the table again.
+        delta_lake,lakehouse delta.metadata.cache-ttl=0s 13737 trino:400-
+
+        # By position, a file with another order of columns gives wrong values. Trino and Hive use the names.
+        hive-hadoop2 hive.parquet.use-column-names=true - prestodb prestosql
+        # PrestoDB lacks the hash of `bucketing_version=2`, Hive 3's default, so filters and joins would miss most rows.
+        hive-hadoop2 hive.ignore-table-bucketing=true 25148 prestodb
+
+        cache-keys CacheFileSystemFactory 29184 trino:440-483
+        optimizer-rules SimplifyContinuousInValues 31068 trino:452-483
+        optimizer-rules ReplaceRedundantJoinWithSource 30988 trino:400-483
+        hive-columns HiveColumns - trino prestodb prestosql
+        table-folders TableFolders - trino:440-
+        repeated-commits RepeatedCommits 31246 trino:455-483
+        deletion-vectors DeletionVectors 30343,30985,31252,31253 trino:454-483
+        # PrestoDB 0.297 has version 2 of the AWS SDK for Glue, which `GlueCommits` does not extend.
+        iceberg-commits GlueCommits - prestodb:287-296
+        iceberg-commits ReadOnlyIceberg - prestodb:0-286 prestodb:297- prestosql
+        transactional-tables TransactionalTables - prestodb
+        hive-buckets HiveBuckets 25148 prestodb
+        EOF
         cat >starburst_node/partitions.py <<'EOF'
 
 
@@ -8587,10 +9388,6 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -8840,6 +9637,7 @@ Resources:
 
 
 
+
         from __future__ import annotations
 
         from collections.abc import Iterable
@@ -8868,9 +9666,13 @@ Resources:
         def follow(settings, place):
 
             offered = web.answer(f"http://{place.client_address}:{LIST_PORT}/{_page(place)}", 3)
-            folders = offered.split(",") if offered and is_generated(settings, place) and alluxio.proxy_answers() else []
-            files.update(paths.PRELOADED, properties.lines(f"{settings.root}/{folder}/" for folder in folders), reader="")
+            folders = offered.split(",") if offered and is_generated() and alluxio.proxy_answers() else []
+            read_through_alluxio(f"{settings.root}/{folder}" for folder in folders)
             return PollResult(folders, f"read {len(folders)} folders through Alluxio", POLL_SECONDS)
+
+
+        def read_through_alluxio(locations):
+            files.update(paths.PRELOADED, properties.lines(f"{location}/" for location in locations), reader="")
 
 
         def _page(place):
@@ -8881,18 +9683,18 @@ Resources:
         def of_catalog(name, text, settings, cluster):
 
             text = s3_settings.without_preloading(text)
-            if not is_generated(settings, cluster.place):
+            if not is_generated():
                 return text
             if setting := s3_settings.own_setting(text, settings):
                 log.info("the catalog %s sets %s, so it bypasses Alluxio", name, setting)
                 return s3_settings.without_alluxio(text)
-            preloads = settings.is_tiered and cluster.engine.supports("s3-application-id")
-            return s3_settings.with_preloading(text) if preloads else text
+            is_routed = settings.has_alluxio and cluster.engine.supports("s3-application-id")
+            return s3_settings.with_preloading(text) if is_routed else text
 
 
-        def is_generated(settings, place):
+        def is_generated():
 
-            return files.read(paths.S3_MAPPING) == catalogs.s3_mapping(settings, place)
+            return files.read(paths.S3_MAPPING) == catalogs.NO_MAPPING
         EOF
         cat >starburst_node/preload/warming.py <<'EOF'
 
@@ -9079,6 +9881,10 @@ Resources:
                 return str(error)
             return ""
         EOF
+  NodeScript7J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/config.py <<'EOF'
 
 
@@ -9336,10 +10142,6 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/service.py <<'EOF'
 
 
@@ -9879,6 +10681,10 @@ Resources:
         def answers():
             return bool(web.answer(f"{RELAY}/alive"))
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/relay/tokens.py <<'EOF'
 
 
@@ -10083,10 +10889,6 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -10299,12 +11101,9 @@ Resources:
         }
 
 
-
         ALWAYS_SYNC = ("-Dalluxio.user.file.metadata.sync.interval=0", "-Dalluxio.user.metadata.cache.enabled=false")
 
         FAIL_FAST = ("-Dalluxio.user.rpc.retry.max.duration=10s",)
-
-        TIERED = {"alluxio.underfs.object.store.breadcrumbs.enabled": "false"}
 
 
         def class_path(jars):
@@ -10377,11 +11176,12 @@ Resources:
 
                 "alluxio.tmp.dirs": paths.HOME / "tmp",
 
-                "alluxio.user.file.metadata.sync.interval": "1min",
+                "alluxio.user.file.metadata.sync.interval": 0,
+
+                "alluxio.underfs.object.store.breadcrumbs.enabled": "false",
                 "alluxio.proxy.web.hostname": "127.0.0.1",
                 "alluxio.proxy.web.bind.host": "127.0.0.1",
                 **READS,
-                **(TIERED if settings.is_tiered else {}),
                 **_under_store(settings.s3_endpoint, place.root_region or place.region),
             }
             if settings.sse and not settings.kms_key:
@@ -10424,6 +11224,10 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -10450,15 +11254,13 @@ Resources:
 
 
         CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
-        SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
-        SOCKET_TIMEOUT = "10m"
+
+        NO_MAPPING = json.dumps({"mappings": [{"useClusterDefault": True}]}) + "\n"
         METASTORE_TIMEOUT_NAME = "hive.metastore.thrift.client.read-timeout"
         OLD_METASTORE_TIMEOUT_NAME = "hive.metastore-timeout"
 
 
         METASTORE_TIMEOUT = "2m"
-
-        PART_SIZE = "64MB"
         PENDING, LEFT_OUT = " is pending", " is left out"
         BASE_32 = "0123456789abcdefghijklmnopqrstuv"
 
@@ -10529,13 +11331,9 @@ Resources:
             is_delta = "connector.name=delta_lake" in lines
             has_role = any(line.startswith("s3.iam-role=") for line in lines)
 
-
             file_systems = _file_systems(context, is_direct=is_delta or has_role)
             if has_role and context.engine.supports("s3-auth-type"):
                 file_systems["s3.auth-type"] = "IAM_ROLE"
-
-            if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
-                file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
             file_systems |= context.engine.catalog_cache_properties(
                 name, lines, shares if context.settings.has_trino_cache else 0
             )
@@ -10556,15 +11354,16 @@ Resources:
             uses_thrift = "!s3" in lines and "hive.metastore.uri" in config
             if uses_thrift and context.engine.supports("metastore-read-timeout") and OLD_METASTORE_TIMEOUT_NAME not in config:
                 config.setdefault(METASTORE_TIMEOUT_NAME, METASTORE_TIMEOUT)
-            return encryption.for_catalog(context.settings, context.engine, properties.write(context.engine.catalog(config)))
+            translated = with_workarounds(context.engine, properties.write(context.engine.catalog(config)))
+            return encryption.for_catalog(context.settings, context.engine, translated)
 
 
-        def with_hive_defaults(engine, text):
+        def with_workarounds(engine, text):
 
             config = properties.read(text)
-            missing = {name: value for name, value in engine.hive_defaults().items() if name not in config}
-            is_hive = config.get("connector.name", "").strip() == "hive-hadoop2"
-            return properties.replaced(text, missing) if is_hive and missing else text
+            wanted = engine.workarounds(config.get("connector.name", "").strip())
+            missing = {name: value for name, value in wanted.items() if name not in config}
+            return properties.replaced(text, missing) if missing else text
 
 
         def _s3_tables(engine):
@@ -10581,7 +11380,6 @@ Resources:
 
         def _file_systems(context, *, is_direct):
             has_alluxio = context.settings.has_alluxio
-            writes_to_alluxio = has_alluxio and not context.settings.is_tiered
             config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
             is_native = "native-s3" in context.engine.file_systems
             prefix = "s3" if is_native else "hive.s3"
@@ -10591,46 +11389,30 @@ Resources:
             elif is_native:
                 config["s3.region"] = context.place.root_region or context.place.region
             elif not (is_direct and context.engine.keeps_hadoop_s3_defaults):
-                config |= _hadoop_s3(context.place.root_region or context.place.region, writes_to_alluxio=writes_to_alluxio)
+                config |= _hadoop_s3(context.place.root_region or context.place.region)
             if context.settings.s3_endpoint:
                 config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
             if context.has_keys:
                 config |= key_variables(prefix)
-            if writes_to_alluxio and is_native and not is_direct:
-
-                config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = SOCKET_TIMEOUT
-
-                config["s3.streaming.part-size"] = PART_SIZE
             if has_alluxio and is_native and not is_direct:
-
                 config["s3.security-mapping.enabled"] = "true"
                 config["s3.security-mapping.config-file"] = str(S3_MAPPING)
-                if context.settings.is_tiered:
-                    config["s3.security-mapping.refresh-period"] = "1s"
+                config["s3.security-mapping.refresh-period"] = "1s"
             return config
 
 
-        def _hadoop_s3(region, *, writes_to_alluxio):
+        def _hadoop_s3(region):
 
-            config = {
+            return {
 
                 "hive.s3.endpoint": partitions.s3_endpoint(region),
 
                 "hive.s3.staging-directory": str(TRINO_UPLOADS),
             }
-            for_writes = {"hive.s3.socket-timeout": SOCKET_TIMEOUT, "hive.s3.multipart.min-file-size": "5GB"}
-            return config | (for_writes if writes_to_alluxio else {})
 
 
         def key_variables(prefix):
             return {f"{prefix}.aws-access-key": "${ENV:S3_ACCESS}", f"{prefix}.aws-secret-key": "${ENV:S3_SECRET}"}
-
-
-        def s3_mapping(settings, place):
-
-            alluxio = {"endpoint": CACHE, "region": place.region, "accessKey": "presto", "secretKey": "presto"}
-            cached = [] if settings.is_tiered else [{"prefix": f"{settings.root}/", **alluxio}]
-            return json.dumps({"mappings": [*cached, {"useClusterDefault": True}]}) + "\n"
 
 
         def environment(variables):
@@ -10780,10 +11562,6 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
-  NodeScript7K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -10803,6 +11581,13 @@ Resources:
         from starburst_node.render.limits import ANY_MEMORY
         from starburst_node.render.trino_cache import SECURITY_MAPPING
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
+
+
+        RENAMED = {
+            OLD_METASTORE_TIMEOUT_NAME: METASTORE_TIMEOUT_NAME,
+            "optimizer.mark-distinct-strategy": "optimizer.distinct-aggregations-strategy",
+            "optimizer.push-aggregation-through-join": "optimizer.push-aggregation-through-outer-join",
+        }
 
 
         def ignored(settings, folder):
@@ -10875,9 +11660,8 @@ Resources:
             if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
 
                 own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
-            if OLD_METASTORE_TIMEOUT_NAME in properties.read(text):
 
-                own = properties.without(own, [METASTORE_TIMEOUT_NAME])
+            own = properties.without(own, [new for old, new in RENAMED.items() if old in properties.read(text)])
             return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 
@@ -11182,6 +11966,10 @@ Resources:
             queued = queue.get("maxQueued", DEFAULT_MAX_QUEUED)
             return {"name": name, "softMemoryLimit": "100%", "hardConcurrencyLimit": queue["maxRunning"], "maxQueued": queued}
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/log_excerpt.py <<'EOF'
 
 
@@ -11461,10 +12249,6 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/metastore.py <<'EOF'
 
 
@@ -11912,6 +12696,10 @@ Resources:
             kept = {name: value for name, value in fields.items() if value is not None}
             return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/s3_settings.py <<'EOF'
 
 
@@ -11922,7 +12710,7 @@ Resources:
         from starburst_node import partitions
         from starburst_node.paths import S3_MAPPING
         from starburst_node.render import encryption, properties
-        from starburst_node.render.catalogs import CACHE, PART_SIZE, SOCKET_TIMEOUT, SOCKET_TIMEOUTS
+        from starburst_node.render.catalogs import CACHE
         from starburst_node.render.trino_cache import SECURITY_MAPPING
         from starburst_node.settings import StorageSettings
 
@@ -11937,7 +12725,6 @@ Resources:
             r"(?i)|none|false|standard|presto|\$\{ENV:S3_ACCESS\}|(https://)?s3(\.[a-z0-9-]+)?\."
             f"({'|'.join(map(re.escape, partitions.suffixes()))})"
         )
-        FOR_ALLUXIO = {"s3.streaming.part-size": PART_SIZE, **dict.fromkeys(SOCKET_TIMEOUTS, SOCKET_TIMEOUT)}
 
 
         APPLICATION, PRELOADING = "s3.application-id", "starburst-preload"
@@ -11957,8 +12744,7 @@ Resources:
             values = _values(text)
             if not _has_nodes_mapping(values):
                 return text
-            generated = (name for name in values if name.startswith(SECURITY_MAPPING) or FOR_ALLUXIO.get(name) == values[name])
-            return properties.without(text, generated)
+            return properties.without(text, (name for name in values if name.startswith(SECURITY_MAPPING)))
 
 
         def with_preloading(text):
@@ -12165,7 +12951,7 @@ Resources:
 
                 "query-manager.required-workers-max-wait": f"{WORKER_WAIT_MINUTES}m",
             }
-            config |= engine.coordinator_properties()
+            config |= engine.coordinator_properties() | engine.workarounds("server")
             if settings.has_https:
 
                 config["http-server.https.enabled"] = "true"
@@ -12223,10 +13009,6 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -12478,6 +13260,9 @@ Resources:
 
                 return self.catalogs.startswith("arn:")
 
+            def has_guard(self, name):
+                return name not in self.disabled_guards.split(",")
+
 
         @dataclass(frozen=True)
         class CoordinatorSettings(TrinoSettings):
@@ -12569,6 +13354,11 @@ Resources:
         }
 
         UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
+
+
+        def without_guard(name):
+
+            return f"to do without {name}, set presto.disabledGuards"
 
 
         def membership(text):
@@ -12663,195 +13453,6 @@ Resources:
             }
         }
         EOF
-        cat >starburst_node/system/AlluxioListings.java <<'EOF'
-        import java.net.URI;
-        import java.util.ArrayList;
-        import java.util.LinkedHashMap;
-        import java.util.List;
-        import java.util.Map;
-        import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-        import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-        import software.amazon.awssdk.core.SdkResponse;
-        import software.amazon.awssdk.core.interceptor.*;
-        import software.amazon.awssdk.http.SdkHttpRequest;
-        import software.amazon.awssdk.http.apache.ApacheHttpClient;
-        import software.amazon.awssdk.regions.Region;
-        import software.amazon.awssdk.services.s3.S3Client;
-        import software.amazon.awssdk.services.s3.model.*;
-
-
-        public class AlluxioListings implements ExecutionInterceptor {
-            private static S3Client client;
-
-            @Override
-            public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
-                if (!listsRootMount(context)) {
-                    return context.httpRequest();
-                }
-                return context.httpRequest().toBuilder().putRawQueryParameter("max-keys", RootMount.ALL_KEYS).build();
-            }
-
-            @Override
-            public SdkResponse modifyResponse(Context.ModifyResponse context, ExecutionAttributes attributes) {
-                if (!listsRootMount(context)) {
-                    return context.response();
-                }
-                var list = (ListObjectsV2Request) context.request();
-                var listing = (ListObjectsV2Response) context.response();
-                RootMount.rejectTruncated(Boolean.TRUE.equals(listing.isTruncated()), list.prefix());
-
-                var request = ListObjectsV2Request.builder().bucket(list.bucket()).prefix(list.prefix())
-                        .delimiter(list.delimiter()).startAfter(list.startAfter()).build();
-                var entries = RootMount.complete(
-                        request, entries(List.of(listing)), () -> entries(s3().listObjectsV2Paginator(request)));
-                var files = new ArrayList<S3Object>();
-                var folders = new ArrayList<CommonPrefix>();
-                entries.forEach((key, file) -> {
-                    if (file == null) {
-                        folders.add(CommonPrefix.builder().prefix(key).build());
-                    } else {
-                        files.add(file);
-                    }
-                });
-                return listing.toBuilder().contents(files).commonPrefixes(folders).keyCount(entries.size()).build();
-            }
-
-            private static boolean listsRootMount(Context.ModifyHttpRequest context) {
-                return context.request() instanceof ListObjectsV2Request list
-                        && AlluxioReads.isAlluxio(context.httpRequest())
-                        && ("s3://" + list.bucket() + "/" + list.prefix()).startsWith(RootMount.SETTINGS.getString("root"));
-            }
-
-            private static Map<String, S3Object> entries(Iterable<ListObjectsV2Response> pages) {
-                var entries = new LinkedHashMap<String, S3Object>();
-                for (var page : pages) {
-                    page.contents().forEach(file -> entries.put(file.key(), file));
-                    page.commonPrefixes().forEach(folder -> entries.put(folder.prefix(), null));
-                }
-                return entries;
-            }
-
-            private static synchronized S3Client s3() {
-                if (client == null) {
-                    var settings = RootMount.SETTINGS;
-                    var builder = S3Client.builder().forcePathStyle(true).region(Region.of(settings.getString("region")));
-                    if (!settings.getString("endpoint").isEmpty()) {
-                        builder.endpointOverride(URI.create(settings.getString("endpoint")));
-                    }
-                    String accessKey = System.getenv().getOrDefault("S3_ACCESS", "");
-                    if (!accessKey.isEmpty()) {
-                        var keys = AwsBasicCredentials.create(accessKey, System.getenv("S3_SECRET"));
-                        builder.credentialsProvider(StaticCredentialsProvider.create(keys));
-                    }
-
-                    client = builder.httpClientBuilder(ApacheHttpClient.builder()).build();
-                }
-                return client;
-            }
-        }
-        EOF
-        cat >starburst_node/system/AlluxioListingsV1.java <<'EOF'
-        import com.amazonaws.Request;
-        import com.amazonaws.Response;
-        import com.amazonaws.auth.AWSStaticCredentialsProvider;
-        import com.amazonaws.auth.BasicAWSCredentials;
-        import com.amazonaws.client.builder.AwsClientBuilder.EndpointConfiguration;
-        import com.amazonaws.handlers.RequestHandler2;
-        import com.amazonaws.services.s3.AmazonS3;
-        import com.amazonaws.services.s3.AmazonS3ClientBuilder;
-        import com.amazonaws.services.s3.model.*;
-        import java.util.Arrays;
-        import java.util.LinkedHashMap;
-        import java.util.List;
-        import java.util.Map;
-
-
-        public class AlluxioListingsV1 extends RequestHandler2 {
-            private static AmazonS3 client;
-
-            @Override
-            public void beforeRequest(Request<?> request) {
-                if (AlluxioRoutes.isRouted(request) && AlluxioRoutes.isListing(request.getOriginalRequest())) {
-                    request.getParameters().remove("max-keys");
-                    request.addParameter("max-keys", RootMount.ALL_KEYS);
-                }
-            }
-
-            @Override
-            public void afterResponse(Request<?> request, Response<?> response) {
-                if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ObjectListing) {
-                    var list = (ListObjectsRequest) request.getOriginalRequest();
-                    var listing = (ObjectListing) response.getAwsResponse();
-                    RootMount.rejectTruncated(listing.isTruncated(), list.getPrefix());
-                    var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getMarker());
-                    complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
-                } else if (AlluxioRoutes.isRouted(request) && response.getAwsResponse() instanceof ListObjectsV2Result) {
-                    var list = (ListObjectsV2Request) request.getOriginalRequest();
-                    var listing = (ListObjectsV2Result) response.getAwsResponse();
-                    RootMount.rejectTruncated(listing.isTruncated(), list.getPrefix());
-                    var direct = direct(list.getBucketName(), list.getPrefix(), list.getDelimiter(), list.getStartAfter());
-                    complete(direct, listing.getObjectSummaries(), listing.getCommonPrefixes());
-                    listing.setKeyCount(listing.getObjectSummaries().size() + listing.getCommonPrefixes().size());
-                }
-            }
-
-            private static ListObjectsV2Request direct(String bucket, String prefix, String delimiter, String startAfter) {
-                var request = new ListObjectsV2Request().withBucketName(bucket).withPrefix(prefix);
-                request.addHandlerContext(AlluxioRoutes.IS_DIRECT, true);
-                return request.withDelimiter(delimiter).withStartAfter(startAfter);
-            }
-
-
-            private static void complete(ListObjectsV2Request request, List<S3ObjectSummary> files, List<String> folders) {
-                var parameters = Arrays.asList(request.getPrefix(), request.getDelimiter(), request.getStartAfter());
-                var entries = RootMount.complete(parameters, entries(files, folders), () -> listS3(request));
-                files.clear();
-                folders.clear();
-                entries.forEach((key, file) -> {
-                    if (file == null) {
-                        folders.add(key);
-                    } else {
-                        files.add(file);
-                    }
-                });
-            }
-
-            private static Map<String, S3ObjectSummary> listS3(ListObjectsV2Request request) {
-                var entries = new LinkedHashMap<String, S3ObjectSummary>();
-                ListObjectsV2Result page;
-                do {
-                    page = s3().listObjectsV2(request);
-                    entries.putAll(entries(page.getObjectSummaries(), page.getCommonPrefixes()));
-                    request.setContinuationToken(page.getNextContinuationToken());
-                } while (page.isTruncated());
-                return entries;
-            }
-
-            private static Map<String, S3ObjectSummary> entries(List<S3ObjectSummary> files, List<String> folders) {
-                var entries = new LinkedHashMap<String, S3ObjectSummary>();
-                files.forEach(file -> entries.put(file.getKey(), file));
-                folders.forEach(folder -> entries.put(folder, null));
-                return entries;
-            }
-
-            private static synchronized AmazonS3 s3() {
-                if (client == null) {
-                    var settings = RootMount.SETTINGS;
-
-                    String region = settings.getString("endpoint").isEmpty() ? settings.getString("region") : null;
-                    var endpoint = new EndpointConfiguration(settings.getString("v1-endpoint"), region);
-                    var builder = AmazonS3ClientBuilder.standard().enablePathStyleAccess().withEndpointConfiguration(endpoint);
-                    String accessKey = System.getenv().getOrDefault("S3_ACCESS", "");
-                    if (!accessKey.isEmpty()) {
-                        var keys = new BasicAWSCredentials(accessKey, System.getenv("S3_SECRET"));
-                        builder.withCredentials(new AWSStaticCredentialsProvider(keys));
-                    }
-                    client = builder.build();
-                }
-                return client;
-            }
-        }
-        EOF
         cat >starburst_node/system/AlluxioReads.java <<'EOF'
         import java.io.InputStream;
         import java.util.Optional;
@@ -12871,7 +13472,7 @@ Resources:
             private static final Semaphore OPEN_ATTEMPTS = new Semaphore(64);
             private static final ExecutionAttribute<Read> READ = new ExecutionAttribute<>("AlluxioRead");
 
-            static boolean isAlluxio(SdkHttpRequest request) {
+            private static boolean isAlluxio(SdkHttpRequest request) {
                 return request.host().equals("127.0.0.1") && request.port() == PreloadedFolders.PORT;
             }
 
@@ -12951,10 +13552,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -12965,77 +13562,49 @@ Resources:
         import com.amazonaws.handlers.HandlerAfterAttemptContext;
         import com.amazonaws.handlers.HandlerContextKey;
         import com.amazonaws.handlers.RequestHandler2;
-        import com.amazonaws.services.s3.model.CopyObjectRequest;
-        import com.amazonaws.services.s3.model.DeleteObjectsRequest;
         import com.amazonaws.services.s3.model.GetObjectRequest;
         import com.amazonaws.services.s3.model.S3Object;
         import com.amazonaws.services.s3.model.S3ObjectInputStream;
-        import com.amazonaws.util.json.Jackson;
-        import com.fasterxml.jackson.databind.JsonNode;
-        import java.io.File;
-        import java.io.IOException;
-        import java.io.UncheckedIOException;
         import java.net.URI;
 
 
-
-
-
         public class AlluxioRoutes extends RequestHandler2 {
-            static final HandlerContextKey<Boolean> IS_DIRECT = new HandlerContextKey<>("AlluxioBypassed");
-            private static final File MAPPING = new File(System.getProperty("starburst.mapping", "/opt/starburst/presto/etc/s3.json"));
-            private static final HandlerContextKey<URI> ENDPOINT = new HandlerContextKey<>("AlluxioEndpoint");
-            private static final HandlerContextKey<Boolean> IS_PRELOADED = new HandlerContextKey<>("AlluxioPreloaded");
-            private static JsonNode mappings;
-            private static long readAt;
+            private static final URI ALLUXIO = URI.create("http://127.0.0.1:" + PreloadedFolders.PORT + "/api/v1/s3");
+            private static final HandlerContextKey<Boolean> IS_ROUTED = new HandlerContextKey<>("AlluxioRouted");
 
 
             @Override
             public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
-                boolean isForS3 = request.getClass().getName().startsWith("com.amazonaws.services.s3.");
-                if (!isForS3 || request.getHandlerContext(IS_DIRECT) != null) {
+                if (!(request instanceof GetObjectRequest)) {
                     return request;
                 }
-                if (request instanceof GetObjectRequest && PreloadedFolders.contain(bucket(request), key(request))) {
-
-                    var copy = request.clone();
-                    copy.addHandlerContext(IS_PRELOADED, true);
-                    route(copy, "http://127.0.0.1:" + PreloadedFolders.PORT + "/api/v1/s3", "presto", "presto");
-                    return copy;
+                var get = (GetObjectRequest) request;
+                if (!PreloadedFolders.contain(get.getBucketName(), get.getKey())) {
+                    return request;
                 }
-                String location = "s3://" + bucket(request) + "/" + key(request);
-                for (JsonNode mapping : mappings()) {
-                    if (mapping.has("prefix") && location.startsWith(mapping.get("prefix").asText())) {
-                        String endpoint = mapping.get("endpoint").asText();
-                        route(request, endpoint, mapping.get("accessKey").asText(), mapping.get("secretKey").asText());
-                    }
-                }
-                return request;
-            }
 
-            private static void route(AmazonWebServiceRequest request, String endpoint, String accessKey, String secretKey) {
-                request.setRequestCredentialsProvider(new AWSStaticCredentialsProvider(new BasicAWSCredentials(accessKey, secretKey)));
-                request.addHandlerContext(ENDPOINT, URI.create(endpoint));
+                var copy = request.clone();
+                copy.addHandlerContext(IS_ROUTED, true);
+                copy.setRequestCredentialsProvider(new AWSStaticCredentialsProvider(new BasicAWSCredentials("presto", "presto")));
+                return copy;
             }
 
             @Override
             public void beforeRequest(Request<?> request) {
-                URI endpoint = request.getOriginalRequest().getHandlerContext(ENDPOINT);
-                if (endpoint == null) {
+                if (!isRouted(request)) {
                     return;
                 }
-                String bucket = bucket(request.getOriginalRequest());
-                String path = request.getResourcePath() == null ? "" : request.getResourcePath();
+                String bucket = ((GetObjectRequest) request.getOriginalRequest()).getBucketName();
                 if (request.getEndpoint().getAuthority().startsWith(bucket + ".")) {
-                    request.setResourcePath(bucket + "/" + path);
+                    request.setResourcePath(bucket + "/" + request.getResourcePath());
                 }
-                request.setEndpoint(endpoint);
+                request.setEndpoint(ALLUXIO);
             }
 
 
             @Override
             public void afterAttempt(HandlerAfterAttemptContext attempt) {
-                if (attempt.getException() != null && attempt.getRequest().getOriginalRequest().getHandlerContext(IS_PRELOADED) != null) {
+                if (attempt.getException() != null && isRouted(attempt.getRequest())) {
                     PreloadedFolders.pause();
                     throw new SdkClientException("Alluxio did not answer: " + attempt.getException());
                 }
@@ -13050,48 +13619,15 @@ Resources:
                 }
             }
 
-            static boolean isRouted(Request<?> request) {
-                return request.getOriginalRequest().getHandlerContext(ENDPOINT) != null;
-            }
-
-            static boolean isListing(Object request) {
-                return request.getClass().getSimpleName().startsWith("ListObjects");
-            }
-
-            private static synchronized JsonNode mappings() {
-                if (mappings == null || System.nanoTime() - readAt > 1_000_000_000) {
-                    try {
-                        mappings = Jackson.getObjectMapper().readTree(MAPPING).get("mappings");
-                    } catch (IOException error) {
-                        throw new UncheckedIOException(error);
-                    }
-                    readAt = System.nanoTime();
-                }
-                return mappings;
-            }
-
-            private static String bucket(Object request) {
-                return get(request, request instanceof CopyObjectRequest ? "DestinationBucketName" : "BucketName");
-            }
-
-            private static String key(Object request) {
-                if (request instanceof DeleteObjectsRequest) {
-                    return ((DeleteObjectsRequest) request).getKeys().stream().map(AlluxioRoutes::key).findFirst().orElse("");
-                }
-                return get(request, request instanceof CopyObjectRequest ? "DestinationKey" : isListing(request) ? "Prefix" : "Key");
-            }
-
-
-            private static String get(Object request, String property) {
-                try {
-                    Object value = request.getClass().getMethod("get" + property).invoke(request);
-                    return value == null ? "" : value.toString();
-                } catch (ReflectiveOperationException absent) {
-                    return "";
-                }
+            private static boolean isRouted(Request<?> request) {
+                return request.getOriginalRequest().getHandlerContext(IS_ROUTED) != null;
             }
         }
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioWrites.java <<'EOF'
         import com.amazonaws.Request;
         import com.amazonaws.SdkClientException;
@@ -13189,107 +13725,6 @@ Resources:
                 try (var backup = new GZIPOutputStream(new FileOutputStream(arguments[0]))) {
                     JournalEntry.newBuilder().setBlockContainerIdGenerator(ids).build().writeDelimitedTo(backup);
                     root.toJournalEntry().writeDelimitedTo(backup);
-                }
-            }
-        }
-        EOF
-        cat >starburst_node/system/GlueCommits.java <<'EOF'
-        import com.amazonaws.AmazonServiceException;
-        import com.amazonaws.AmazonWebServiceRequest;
-        import com.amazonaws.Request;
-        import com.amazonaws.Response;
-        import com.amazonaws.handlers.HandlerAfterAttemptContext;
-        import com.amazonaws.handlers.HandlerContextKey;
-        import com.amazonaws.handlers.RequestHandler2;
-        import com.amazonaws.protocol.json.JsonClientMetadata;
-        import com.amazonaws.protocol.json.SdkJsonProtocolFactory;
-        import com.amazonaws.services.glue.model.ConcurrentModificationException;
-        import com.amazonaws.services.glue.model.GetTableRequest;
-        import com.amazonaws.services.glue.model.GetTableResult;
-        import com.amazonaws.services.glue.model.Table;
-        import com.amazonaws.services.glue.model.UpdateTableRequest;
-        import com.amazonaws.services.glue.model.transform.GetTableRequestProtocolMarshaller;
-        import java.util.Map;
-        import org.apache.iceberg.exceptions.CommitFailedException;
-        import org.apache.iceberg.exceptions.CommitStateUnknownException;
-
-
-
-
-
-
-        public class GlueCommits extends RequestHandler2 {
-            private static final String LOCATION = "metadata_location";
-            private static final ThreadLocal<Table> LAST_READ = new ThreadLocal<>();
-            private static final HandlerContextKey<Boolean> IS_COMMIT = new HandlerContextKey<>("GlueCommit");
-            private static final HandlerContextKey<Boolean> IS_REDUNDANT = new HandlerContextKey<>("GlueRedundant");
-            private static final HandlerContextKey<Boolean> MAY_BE_STORED = new HandlerContextKey<>("GlueMayBeStored");
-
-            @Override
-            public void afterResponse(Request<?> request, Response<?> response) {
-                if (response.getAwsResponse() instanceof GetTableResult) {
-                    LAST_READ.set(((GetTableResult) response.getAwsResponse()).getTable());
-                }
-            }
-
-            @Override
-            public AmazonWebServiceRequest beforeExecution(AmazonWebServiceRequest request) {
-                if (!(request instanceof UpdateTableRequest)) {
-                    return request;
-                }
-                var update = (UpdateTableRequest) request;
-                String name = update.getTableInput().getName();
-                Map<String, String> written = update.getTableInput().getParameters();
-
-                if (written == null || !written.containsKey(LOCATION)) {
-                    return request;
-                }
-                Table read = LAST_READ.get();
-                boolean isRead = read != null && read.getName().equals(name) && read.getParameters() != null;
-                String base = isRead ? read.getParameters().get(LOCATION) : null;
-                if (written.get(LOCATION).equals(base)) {
-
-                    update.addHandlerContext(IS_REDUNDANT, written.equals(read.getParameters()));
-                } else if (base != null && base.equals(written.get("previous_" + LOCATION))) {
-                    update.addHandlerContext(IS_COMMIT, true);
-                } else {
-
-                    throw new CommitFailedException("The table %s may have changed in AWS Glue", name);
-                }
-                return update.withVersionId(read.getVersionId());
-            }
-
-
-
-            @Override
-            public void beforeRequest(Request<?> request) {
-                if (Boolean.TRUE.equals(request.getHandlerContext(IS_REDUNDANT))) {
-                    var update = (UpdateTableRequest) request.getOriginalRequest();
-                    var get = new GetTableRequest().withCatalogId(update.getCatalogId()).withDatabaseName(update.getDatabaseName());
-                    var json = new SdkJsonProtocolFactory(new JsonClientMetadata().withProtocolVersion("1.1"));
-                    var read = new GetTableRequestProtocolMarshaller(json).marshall(get.withName(update.getTableInput().getName()));
-                    request.getHeaders().putAll(read.getHeaders());
-                    request.setContent(read.getContent());
-                }
-            }
-
-            @Override
-            public void afterAttempt(HandlerAfterAttemptContext attempt) {
-                Exception error = attempt.getException();
-                boolean isRefused = error instanceof AmazonServiceException && ((AmazonServiceException) error).getStatusCode() < 500;
-                if (!isRefused && attempt.getRequest().getHandlerContext(IS_COMMIT) != null) {
-                    attempt.getRequest().addHandlerContext(MAY_BE_STORED, true);
-                }
-            }
-
-            @Override
-            public void afterError(Request<?> request, Response<?> response, Exception error) {
-
-                if (request.getHandlerContext(MAY_BE_STORED) != null) {
-                    throw new CommitStateUnknownException(error);
-                }
-                if (request.getHandlerContext(IS_COMMIT) != null && error instanceof ConcurrentModificationException) {
-                    throw new CommitFailedException(error, "Another writer has changed the table in AWS Glue");
                 }
             }
         }
@@ -13521,135 +13956,24 @@ Resources:
             }
         }
         EOF
-        cat >starburst_node/system/RootMount.java <<'EOF'
-        import java.util.List;
-        import java.util.Map;
-        import java.util.ResourceBundle;
-        import java.util.concurrent.ConcurrentHashMap;
-        import java.util.function.Supplier;
-
-
-
-
-
-        final class RootMount {
-
-            static final ResourceBundle SETTINGS = ResourceBundle.getBundle("starburst-root-mount");
-
-            static final String ALL_KEYS = String.valueOf(Integer.MAX_VALUE - 1);
-            private static final long MINUTE = 60_000_000_000L;
-            private static Map<Object, List<Integer>> confirmed = new ConcurrentHashMap<>();
-            private static long confirmedSince = System.nanoTime();
-
-
-
-
-
-            static <T> Map<String, T> complete(Object request, Map<String, T> inAlluxio, Supplier<Map<String, T>> listS3) {
-                var fingerprint = List.of(inAlluxio.size(), inAlluxio.keySet().hashCode());
-                if (fingerprint.equals(confirmedThisMinute().get(request))) {
-                    return inAlluxio;
-                }
-                confirmedThisMinute().remove(request);
-                var inS3 = listS3.get();
-                inS3.entrySet().removeIf(RootMount::isFolderMarker);
-                if (!inAlluxio.isEmpty() && inAlluxio.keySet().containsAll(inS3.keySet())) {
-                    confirmedThisMinute().put(request, fingerprint);
-                    return inAlluxio;
-                }
-
-                if (inAlluxio.entrySet().stream().anyMatch(entry -> !isFolderMarker(entry) && !inS3.containsKey(entry.getKey()))) {
-                    return inAlluxio;
-                }
-
-                inS3.putAll(inAlluxio);
-                return inS3;
-            }
-
-
-            static void rejectTruncated(boolean isTruncated, String prefix) {
-                if (isTruncated) {
-                    throw new IllegalStateException("Alluxio truncated the listing of " + prefix);
-                }
-            }
-
-
-            private static boolean isFolderMarker(Map.Entry<String, ?> entry) {
-                return entry.getValue() != null && entry.getKey().endsWith("/");
-            }
-
-            private static synchronized Map<Object, List<Integer>> confirmedThisMinute() {
-                if (System.nanoTime() - confirmedSince > MINUTE) {
-                    confirmed = new ConcurrentHashMap<>();
-                    confirmedSince = System.nanoTime();
-                }
-                return confirmed;
-            }
-        }
-        EOF
-        cat >starburst_node/system/TransactionalTables.java <<'EOF'
-        import com.amazonaws.Request;
-        import com.amazonaws.Response;
-        import com.amazonaws.handlers.RequestHandler2;
-        import com.amazonaws.services.s3.model.ListObjectsV2Result;
-        import com.amazonaws.services.s3.model.ObjectListing;
-        import java.util.List;
-        import java.util.regex.Pattern;
-
-
-
-
-
-        public class TransactionalTables extends RequestHandler2 {
-
-            private static final Pattern FOLDER = Pattern.compile("(^|/)(base|(delete_)?delta_\\d{7})_\\d{7}(_\\d{4})?(_v\\d+)?/$");
-
-            @Override
-            public void afterResponse(Request<?> request, Response<?> response) {
-                if (response.getAwsResponse() instanceof ObjectListing) {
-                    check(((ObjectListing) response.getAwsResponse()).getCommonPrefixes());
-                } else if (response.getAwsResponse() instanceof ListObjectsV2Result) {
-                    check(((ListObjectsV2Result) response.getAwsResponse()).getCommonPrefixes());
-                }
-            }
-
-            private static void check(List<String> folders) {
-                for (String folder : folders) {
-                    if (FOLDER.matcher(folder).find()) {
-                        throw new UnsupportedOperationException(
-                            "PrestoDB cannot read a transactional (ACID) Hive table; use Trino for " + folder);
-                    }
-                }
-            }
-        }
-        EOF
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/alluxio.py <<'EOF'
 
 
         from __future__ import annotations
 
         import json
-        import time
         from collections.abc import Iterable
         from pathlib import Path
-        from urllib.parse import quote
-        from xml.etree import ElementTree
 
         from starburst_node import paths
         from starburst_node.constants import ALLUXIO_JOURNAL_PORT, CACHE_PORT
         from starburst_node.errors import NodeError
         from starburst_node.facts import CacheCounts, Leader
         from starburst_node.render import alluxio, log_excerpt
-        from starburst_node.render.catalogs import CACHE
         from starburst_node.system import files, machine, process, web
-        from starburst_node.system.log import log
 
         JAVA = 17
         SHELL = "alluxio.cli.fs.FileSystemShell"
@@ -13776,23 +14100,6 @@ Resources:
 
         def decommission(address):
             tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
-
-
-        def abort_uploads(bucket, older_than, interface= CACHE):
-
-            user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
-            listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
-            for upload in ElementTree.fromstring(listed).iter("Upload"):
-                key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
-
-                began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
-                if time.time() - began < older_than:
-                    continue
-                try:
-                    web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
-                    log.info("aborted the abandoned upload of %s", key)
-                except NodeError as error:
-                    log.info("the abandoned upload of %s was not aborted: %s", key, error)
         EOF
         cat >starburst_node/system/aws.py <<'EOF'
 
@@ -14038,6 +14345,10 @@ Resources:
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/certificates.py <<'EOF'
 
 
@@ -14306,10 +14617,6 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -14591,34 +14898,42 @@ Resources:
         from collections.abc import Iterable, Mapping
         from pathlib import Path
 
-        from starburst_node.system import machine, process
+        from starburst_node.system import files, machine, process
 
 
         HANDLERS = "com/amazonaws/global/handlers/request.handler2s"
         INTERCEPTORS = "software/amazon/awssdk/global/handlers/execution.interceptors"
+        FOLDERS = (Path(__file__).parent, Path(__file__).parent.with_name("guards"))
 
 
-        def compile_classes(version, libraries, *names):
+        def source(name):
+            return "".join(files.read(folder / f"{name}.java") for folder in FOLDERS)
+
+
+        def compile_classes(version, libraries, sources):
 
             javac = (machine.java_home(version) / "bin/java", "-XX:TieredStopAtLevel=1", "com.sun.tools.javac.Main")
-            folder = Path(__file__).parent
-            search = ("-cp", ":".join(map(str, libraries)), "-sourcepath", folder)
-            sources = [folder / f"{name}.java" for name in names]
-            with tempfile.TemporaryDirectory() as classes:
-                process.run(*javac, "-proc:none", *search, "-d", classes, *sources, timeout=300)
-                return {file.name: file.read_bytes() for file in Path(classes).iterdir()}
+            search = ("-cp", ":".join(map(str, libraries)), "-sourcepath", ":".join(map(str, FOLDERS)))
+            with tempfile.TemporaryDirectory() as name:
+                folder = Path(name)
+                for main, text in sources.items():
+                    (folder / f"{main}.java").write_text(text)
+                process.run(*javac, "-proc:none", *search, "-d", folder, *sorted(folder.iterdir()), timeout=300)
+                return {str(file.relative_to(folder)): file.read_bytes() for file in folder.rglob("*.class")}
+
+
+        def read_entry(jar, name):
+            with zipfile.ZipFile(jar) as archive:
+                return archive.read(name) if name in archive.NameToInfo else None
 
 
         def add_to_jar(jar, entries):
 
             with zipfile.ZipFile(jar, "a") as archive:
+                archive.filelist[:] = [entry for entry in archive.filelist if entry.filename not in entries]
                 for name, content in entries.items():
+                    archive.NameToInfo.pop(name, None)
                     archive.writestr(name, content)
-
-
-        def add_handler(version, jar, name):
-
-            add_to_jar(jar, {**compile_classes(version, jar.parent.glob("*.jar"), name), HANDLERS: name})
         EOF
         cat >starburst_node/system/launcher.py <<'EOF'
 
@@ -14884,6 +15199,10 @@ Resources:
             sign = 1 if shown["ExecMainCode"] == "1" else -1
             return ServiceState(shown["ActiveState"] == "active", int(shown["NRestarts"]), sign * int(shown["ExecMainStatus"]))
         EOF
+  NodeScript7Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/metadata.py <<'EOF'
 
 
@@ -15214,10 +15533,6 @@ Resources:
                 except process.ProcessError as error:
                     raise NodeError(f"the rules cannot be checked: {error}") from None
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/s3.py <<'EOF'
 
 
@@ -15464,6 +15779,10 @@ Resources:
                 properties.strip(),
             )
         EOF
+  NodeScript7R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -15970,10 +16289,6 @@ Resources:
             if errors:
                 raise errors[min(errors)]
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -16169,6 +16484,10 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
+  NodeScript7S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -16627,11 +16946,10 @@ Resources:
         class Counter:
 
 
-            def __init__(self, aws, trino, is_active, *, is_tiered):
+            def __init__(self, aws, trino, is_active):
                 self._aws = aws
                 self._trino = trino
                 self._is_active = is_active
-                self._is_tiered = is_tiered
                 self._healthy: dict[str, set[str]] = {}
 
             def count(self):
@@ -16662,14 +16980,10 @@ Resources:
 
             def _is_ready(self, status):
 
-                if self._is_tiered and status.startswith(DEGRADED_STATUS):
+                if status.startswith(DEGRADED_STATUS):
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
                 return status == READY_STATUS
         EOF
-  NodeScript7S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -16726,6 +17040,10 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
+  NodeScript7T:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -17322,7 +17640,7 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript7T:
+  NodeScript7U:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -17821,7 +18139,6 @@ Resources:
         from starburst_node.watch.scaling import Scaling
 
         LARGEST_LOG = 256 * 2**20
-        ABANDONED_AFTER = 24 * 3600
         REBOOTED = "rebooted"
 
         Duties = dict[str, Callable[[], PollResult]]
@@ -17972,8 +18289,6 @@ Resources:
                 duties["catalogs"] = Catalogs(node, own, cluster, queries, is_active).poll
             if isinstance(own, settings.CoordinatorSettings):
                 duties["availability"] = _availability(node, own, cluster, checks, is_active).poll
-                if own.has_alluxio:
-                    duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
                 if cluster.own_slot and cluster.place.client_address != cluster.place.address:
                     duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).poll
             elif own.metrics:
@@ -17992,10 +18307,9 @@ Resources:
             trino = cluster.trino(own)
 
             def serves():
-                is_healthy = checks.is_healthy() and (own.is_tiered or not node.problems())
-                return is_healthy and (is_active() or trino.answers(cluster.place.client_address))
+                return checks.is_healthy() and (is_active() or trino.answers(cluster.place.client_address))
 
-            return Availability(node.aws, serves, Counter(node.aws, trino, is_active, is_tiered=own.is_tiered).count)
+            return Availability(node.aws, serves, Counter(node.aws, trino, is_active).count)
 
 
         def _duties_of_alluxio(node, own, place):
@@ -18028,15 +18342,8 @@ Resources:
             for file in large:
                 os.truncate(file, 0)
             return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
-
-
-        def _abort_uploads(bucket, *, is_active):
-            if not is_active:
-                return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
-            alluxio.abort_uploads(bucket, ABANDONED_AFTER)
-            return PollResult("the open uploads", "abort uploads that are older than a day", 3600)
         EOF
-  NodeScript7U:
+  NodeScript7V:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |

@@ -119,6 +119,9 @@ class TrinoSettings(StorageSettings):
         """Whether `catalogs` names a secret with the list, which can change while Trino runs."""
         return self.catalogs.startswith("arn:")
 
+    def has_guard(self, name: str) -> bool:
+        return name not in self.disabled_guards.split(",")
+
 
 @dataclass(frozen=True)
 class CoordinatorSettings(TrinoSettings):
@@ -210,6 +213,11 @@ ROLES: dict[str, type[Settings]] = {
 }
 # These lines exist only so that a change of their value replaces the node.
 UNREAD = re.compile(r"session_manager|count|market|(\w+_)?revision")
+
+
+def without_guard(name: str) -> str:
+    """Returns the advice for an error."""
+    return f"to do without {name}, set presto.disabledGuards"
 
 
 def membership(text: str) -> Membership:

@@ -41,6 +41,7 @@ class WithServers(OnNode):
         self.journal = self.home / "journal"
         for name, path in [
             ("paths.LOGS", self.home),
+            ("paths.ALLUXIO", self.home),
             ("paths.HOME", self.home / "disk"),
             ("render.alluxio.JOURNAL", self.journal),
             ("render.alluxio.SITE", self.home / "site"),
@@ -52,6 +53,7 @@ class WithServers(OnNode):
             self.patch(f"starburst_node.{name}", new=path)
         for name in ("files.give", "machine.stop", "machine.java_home", "alluxio.proxy_answers"):
             self.patch(f"starburst_node.system.{name}")
+        files.write(self.home / "lib/alluxio-underfs-local-2.9.4.jar", "")
         self.patch("starburst_node.system.alluxio.master_hangs", return_value=False)
         self.patch("starburst_node.render.memory.share", return_value=SHARES)
         self.clock = self.patch("time.monotonic", return_value=0)
@@ -152,14 +154,18 @@ class Journal(WithServers):
         self.assertEqual([call.args[0] for call in self.started.call_args_list], ["alluxio"])
 
     def test_new_journal_does_not_reuse_block_ids(self):
-        self.patch("starburst_node.paths.ALLUXIO", new=self.home)
-        files.write(self.home / "lib/alluxio-underfs-local-2.9.4.jar", "")
         for now in (1.8e9, 1.8e9 + 60):
             self.patch("time.time", return_value=now)
-            journal.create(has_workers=True)
-        journal.create(has_workers=False)
+            journal.create(has_workers=True, is_guarded=True)
+        journal.create(has_workers=False, is_guarded=True)
         first, second = (int(call.args[2]) for call in self.tool.call_args_list if len(call.args) == 3)
         self.assertEqual((second - first, 2**32 <= first < 2**39), (60_000, True))
+
+    def test_no_master_starts_if_it_could_reuse_block_ids(self):
+        files.remove(self.home / "lib")
+        self.assertIn("without block-ids, set presto.disabledGuards", self.master().advance().cause)
+        self.started.assert_not_called()
+        self.assertIsNone(master.Master(replace(TIERED, disabled_guards="block-ids"), ALONE, SHARES).advance())
 
     def test_leader_checkpoints_a_long_journal(self):
         for size, leader, count in [(100, LEADER, 0), (2**27, None, 0), (2**27, LEADER, 1)]:

@@ -19,8 +19,8 @@ class OfCoordinator(OnNode):
         self.start()
         self.stack()
 
-    def start(self, *, is_tiered=True):
-        counter = Counter(self.aws, self.trino, lambda: self.is_active, is_tiered=is_tiered)
+    def start(self):
+        counter = Counter(self.aws, self.trino, lambda: self.is_active)
         self.duty = Availability(self.aws, lambda: self.serves, counter.count)
 
     def stack(self, status="UPDATE_COMPLETE", key="HealthAlarms"):
@@ -77,10 +77,9 @@ class OfCoordinator(OnNode):
         for statuses, expected in [(["ready", "draining"], 0), (["booting"], 3), ([FAILED], 3)]:
             self.assertEqual(self.count(3, statuses)["worker"], expected)
 
-    def test_alluxio_problems_count_unless_tiered(self):
-        for is_tiered, expected in [(True, 0), (False, 1)]:
-            self.start(is_tiered=is_tiered)
-            self.assertEqual(self.count(1, ["ready, but Alluxio has no leader"])["worker"], expected)
+    def test_alluxio_problems_do_not_count(self):
+        self.assertEqual(self.count(1, ["ready, but Alluxio has no leader"])["worker"], 0)
+        self.assertEqual(self.count(1, ["ready, but the disk is full"])["worker"], 1)
 
     def test_a_deleted_group_counts(self):
         self.count(2, ["ready", "ready"])

@@ -79,8 +79,7 @@ class CustomCatalogs(OnNode):
     def test_catalogs_of_the_bootstrap_script_are_published(self):
         for module in ("root_mount", "secrets", "versions", "memory", "alluxio", "master", "s3_routes", "machine"):
             self.patch(f"starburst_node.boot.trino.{module}")
-        self.patch("starburst_node.boot.trino.iceberg_lengths")
-        self.patch("starburst_node.boot.trino.glue_commits")
+        self.patch("starburst_node.boot.trino.extensions")
         trino.secrets.read.return_value = ""
         self.patch("starburst_node.paths.TRINO_ETC", new=self.home)
         self.patch("starburst_node.boot.trino._find_place", return_value=PLACE)

@@ -71,7 +71,7 @@ class Routes(OnNode):
         self.patch("starburst_node.paths.S3_MAPPING", new=self.home / "s3.json")
         self.patch("starburst_node.paths.PRELOADED", new=self.home / "folders")
         self.proxy = self.patch("starburst_node.system.alluxio.proxy_answers", return_value=True)
-        paths.S3_MAPPING.write_text(catalogs.s3_mapping(TIERED, PLACE))
+        paths.S3_MAPPING.write_text(catalogs.NO_MAPPING)
 
     def prefixes(self, coordinators=PLACE.coordinators):
         routes.offer(self.home, replace(PLACE, coordinators=coordinators), ["sales"])

@@ -46,10 +46,17 @@ class Trino(unittest.TestCase):
             text = trino.config_properties(WORKER, releases.trino(release), PLACE, "") + catalog(release, "hive")
             self.assertEqual([part for part in present + absent if part in text], present, release)
 
-    def test_s3_timeout_property_by_release(self) -> None:
-        for release, name in [(476, "s3.socket-read-timeout="), (477, "s3.socket-timeout=")]:
-            text = catalog(release, "hive")
-            self.assertEqual((name in text, text.count("s3.socket-")), (True, 1), release)
+    def test_the_servers_workarounds_end_with_484_and_give_way_to_the_user(self) -> None:
+        name = "optimizer.distinct-aggregations-strategy"
+        for release, of_user, expected in [
+            (483, "", "MARK_DISTINCT"),
+            (483, f"{name}=SINGLE_STEP", "SINGLE_STEP"),
+            (483, "optimizer.mark-distinct-strategy=ALWAYS", None),
+            (484, "", None),
+        ]:
+            own = {"config.properties": trino.config_properties(COORDINATOR, releases.trino(release), PLACE, "secret")}
+            merged = folder.merge(COORDINATOR, own, {"config.properties": of_user})
+            self.assertEqual(properties.read(merged["config.properties"]).get(name), expected, of_user)
 
     def test_the_exchange_manager_uses_https(self) -> None:
         for own, expected in [("", "https://s3.eu-west-3.amazonaws.com"), ("http://minio:9000", "http://minio:9000")]:

@@ -9,14 +9,14 @@ from starburst_node.node import Cluster
 from starburst_node.preload import routes
 from starburst_node.render import catalogs, properties
 from starburst_node.system import files
-from starburst_node.system.process import ProcessError
 from tests.test_presto import PRESTODB
-from tests.world import COORDINATOR, PLACE, OnNode
+from tests.world import COORDINATOR, PLACE, WORKER, OnNode
 
 SETTINGS = replace(COORDINATOR, s3_endpoint="https://minio.example:9000")
 CONTEXT = catalogs.Context(SETTINGS, releases.trino(483), PLACE, has_keys=True)
 USUAL = catalogs.file(CONTEXT, "lake", ["connector.name=iceberg", "!s3"])
 KMS = "s3.sse.type = KMS\n"
+ROUTED = "s3.application-id=starburst-preload\n"
 
 
 class OwnSettings(OnNode):
@@ -25,14 +25,13 @@ class OwnSettings(OnNode):
         for name, path in [("TRINO", self.home), ("TRINO_ETC", self.home), ("S3_MAPPING", self.home / "s3.json")]:
             self.patch(f"starburst_node.paths.{name}", new=path)
         self.patch("starburst_node.system.files.write_as", side_effect=lambda _, path, text: files.write(path, text))
-        files.write(paths.S3_MAPPING, catalogs.s3_mapping(SETTINGS, PLACE))
-        files.write(self.home / "plugin/hive/sdk-core-2.jar", "")
-        self.install = self.patch("starburst_node.boot.s3_routes._install")
+        files.write(paths.S3_MAPPING, catalogs.NO_MAPPING)
+        self.patch("starburst_node.paths.PRELOADED", new=self.home / "folders")
         self.patch("pwd.getpwnam")
 
-    def after_boot(self, text, engine=CONTEXT.engine):
+    def after_boot(self, text, engine=CONTEXT.engine, settings=SETTINGS):
         files.write(self.home / "catalog/lake.properties", text)
-        s3_routes.configure(SETTINGS, Cluster(PLACE, engine, [], has_keys=True), "key")
+        s3_routes.configure(settings, Cluster(PLACE, engine, [], has_keys=True))
         return files.read(self.home / "catalog/lake.properties")
 
     def test_every_hive_catalog_of_presto_gets_the_safe_defaults(self):
@@ -53,6 +52,16 @@ class OwnSettings(OnNode):
             config = properties.read(self.after_boot(text, engine))
             self.assertEqual([config.get(name) for name in names], expected, text)
 
+    def test_trinos_workarounds_end_with_484_and_give_way_to_the_user(self):
+        name = "iceberg.incremental-refresh-enabled"
+        for release, text, expected in [
+            (483, "connector.name=iceberg", "false"),
+            (483, f"connector.name=iceberg\n{name} = true", "true"),
+            (483, "connector.name=hive", None),
+            (484, "connector.name=iceberg", None),
+        ]:
+            self.assertEqual(properties.read(self.after_boot(text, releases.trino(release))).get(name), expected)
+
     def test_catalog_with_own_s3_settings_bypasses_alluxio(self):
         for line in [KMS, "s3.aws-access-key=own\n", "s3.endpoint=https://own\n", "s3.canned-acl=PRIVATE\n"]:
             text = self.after_boot(USUAL + line)
@@ -62,21 +71,24 @@ class OwnSettings(OnNode):
     def test_the_clusters_settings_keep_the_route(self):
         regional = "s3.endpoint=https://s3.us-east-1.amazonaws.com\n"
         for text in [USUAL, USUAL.replace(":", "\\:"), USUAL + "s3.sse.type=none\n", USUAL + regional]:
-            self.assertEqual(self.after_boot(text), text)
+            self.assertEqual(self.after_boot(text), text + ROUTED)
 
-    def test_alluxio_is_bypassed_without_the_interceptors(self):
-        self.install.side_effect = ProcessError("java", 1, "AlluxioReads.java:8: error: package does not exist")
-        self.after_boot(USUAL)
-        self.assertNotIn("127.0.0.1", files.read(paths.S3_MAPPING))
+    def test_workers_of_the_mode_cluster_read_the_root_mount_through_alluxio(self):
+        self.after_boot(USUAL, settings=replace(WORKER, mode="tiered"))
+        self.assertEqual(files.read(paths.PRELOADED), "")
+        self.after_boot(USUAL, settings=WORKER)
+        self.assertEqual(files.read(paths.PRELOADED), "s3://bucket/alluxio/\n")
+        files.write(paths.S3_MAPPING, "{}")
+        self.after_boot(USUAL, settings=WORKER)
+        self.assertEqual(files.read(paths.PRELOADED), "")
 
-    def test_alluxio_is_bypassed_without_the_sdk(self):
-        files.remove(self.home / "plugin")
-        self.after_boot(USUAL)
-        self.assertNotIn("127.0.0.1", files.read(paths.S3_MAPPING))
-
-    def test_compiler_timeout_fails_the_boot_in_cluster_mode(self):
-        self.install.side_effect = NodeError("java did not end")
-        self.assertRaisesRegex(NodeError, "did not end", self.after_boot, USUAL)
+    def test_own_routes_to_alluxio_are_refused(self):
+        own = f"{USUAL}s3.endpoint=http\\://localhost\\:39999/api/v1/s3\n"
+        self.assertRaisesRegex(NodeError, "^lake.properties: .* alluxio-reads", self.after_boot, own)
+        self.after_boot(f"{USUAL}# s3.endpoint={catalogs.CACHE}\n")
+        files.write(paths.S3_MAPPING, f'{{"mappings": [{{"endpoint": "{catalogs.CACHE}"}}]}}')
+        self.assertRaisesRegex(NodeError, "^s3.json: ", self.after_boot, USUAL)
+        self.assertEqual(self.after_boot(own, settings=replace(SETTINGS, disabled_guards="alluxio-reads")), own)
 
     def test_a_custom_mapping_stays(self):
         own_file = USUAL + KMS + "s3.security-mapping.config-file=etc/own.json\n"
@@ -91,21 +103,14 @@ class OwnSettings(OnNode):
         def routed(text, release=483):
             return routes.of_catalog("lake", text, tiered, Cluster(PLACE, releases.trino(release), [], has_keys=True))
 
-        files.write(paths.S3_MAPPING, catalogs.s3_mapping(tiered, PLACE))
+        files.write(paths.S3_MAPPING, catalogs.NO_MAPPING)
         preloading = routed(usual)
-        self.assertEqual((preloading, routed(preloading)), (usual + "s3.application-id=starburst-preload\n",) * 2)
+        self.assertEqual((preloading, routed(preloading)), (usual + ROUTED,) * 2)
         for line in [KMS, "s3.security-mapping.config-file=own.json\n", "s3.application-id=own\n"]:
             self.assertNotIn("starburst-preload", routed(usual + line))
         self.assertNotIn("starburst-preload", routed(preloading + KMS) + routed(usual, 467))
         files.write(paths.S3_MAPPING, "{}")
         self.assertEqual(routed(preloading), usual)
-
-    def test_both_sdks_get_the_check_of_listings(self):
-        files.write(self.home / "plugin/iceberg/aws-java-sdk-s3-1.jar", "")
-        self.after_boot("")
-        self.assertIn("AlluxioListings\n", self.install.call_args.args[3][s3_routes.INTERCEPTORS])
-        self.after_boot("", PRESTODB)
-        self.assertIn("AlluxioListingsV1\n", self.install.call_args.args[3][s3_routes.HANDLERS])
 
     def test_an_older_engine_gets_no_handler(self):
         files.write(self.home / "plugin/iceberg/aws-java-sdk-s3-1.jar", "")
@@ -116,7 +121,7 @@ class OwnSettings(OnNode):
             "hive.s3.upload-acl-type",
             "hive.aws.security-mapping.type",
         ):
+            self.after_boot(f"{name}=own\n", PRESTODB)
             with self.assertLogs(s3_routes.log) as logs:
-                self.after_boot(f"{name}=own\n", PRESTODB)
+                self.assertEqual(list(s3_routes.extensions(WORKER, Cluster(PLACE, PRESTODB, [], True), "key")), [])
             self.assertIn(f"the catalog lake sets {name}", logs.output[0])
-            self.install.assert_not_called()

@@ -10,8 +10,8 @@ from pathlib import Path
 from starburst_node import paths
 from starburst_node.constants import ALLUXIO_JOURNAL_PORT
 from starburst_node.errors import NodeError
-from starburst_node.node import tolerated
 from starburst_node.render.alluxio import JOURNAL
+from starburst_node.settings import without_guard
 from starburst_node.system import alluxio, files
 from starburst_node.system.log import log
 
@@ -71,7 +71,7 @@ def set_aside(cause: str) -> None:
     log.info("Alluxio's journal %s, so it was moved to %s", cause, target)
 
 
-def create(*, has_workers: bool) -> None:
+def create(*, has_workers: bool, is_guarded: bool) -> None:
     """Formats an empty journal.
 
     Workers keep their blocks, and know them only by ID. A new journal would use the same IDs for other files, so its
@@ -79,13 +79,20 @@ def create(*, has_workers: bool) -> None:
     """
     files.remove(FIRST_BACKUP.parent)
     files.give("presto", JOURNAL, FIRST_BACKUP.parent)
-    # Alluxio reads a backup through an under-store.
-    if has_workers and any(paths.ALLUXIO.glob("lib/alluxio-underfs-local-*.jar")):
-        # One ID for each millisecond. The ID of a block has 39 bits for it.
-        first = 2**32 + int(time.time() * 1000) % 2**38
-        with tolerated("the new journal may reuse the IDs of cached blocks"):
-            alluxio.tool(str(PROGRAM), str(FIRST_BACKUP), str(first))
+    if has_workers and is_guarded:
+        try:
+            _write_first_backup()
+        except NodeError as error:
+            raise NodeError(f"the guard block-ids failed; {without_guard('block-ids')}; {error}") from None
     alluxio.tool("alluxio.cli.Format", "MASTER")
+
+
+def _write_first_backup() -> None:
+    if not any(paths.ALLUXIO.glob("lib/alluxio-underfs-local-*.jar")):
+        raise NodeError("this package of Alluxio cannot read a local backup")
+    # One ID for each millisecond. The ID of a block has 39 bits for it.
+    first = 2**32 + int(time.time() * 1000) % 2**38
+    alluxio.tool(str(PROGRAM), str(FIRST_BACKUP), str(first))
 
 
 def _bytes() -> int:

@@ -118,7 +118,7 @@ class Master(Server):
 
     def _start(self) -> None:
         if journal.is_empty():
-            journal.create(has_workers=self._has_workers)
+            journal.create(has_workers=self._has_workers, is_guarded=self._settings.has_guard("block-ids"))
         files.give("presto", render.JOURNAL)
         restores = journal.FIRST_BACKUP.exists() and RESTORE not in self._site
         options = [f"-D{RESTORE}=file://{journal.FIRST_BACKUP}"] if restores else []
@@ -157,7 +157,7 @@ class Master(Server):
         Alluxio rejects nested URIs, but treats s3a: and s3: as different.
         """
         path, exempted = render.mount_point(self._settings), paths.RUN / "alluxio.exempted"
-        if self._settings.is_tiered and not (exempted.exists() and path in leader.mounts):
+        if not (exempted.exists() and path in leader.mounts):
             alluxio.exempt_proxy_folder_from_sync()
             exempted.touch()
         if path in leader.mounts:

@@ -91,7 +91,7 @@ class Server(ABC):
 
     def _start_proxy(self) -> None:
         if not is_started(PROXY):
-            options = (*render.ALWAYS_SYNC, *render.FAIL_FAST) if self._settings.is_tiered else ()
+            options = (*render.ALWAYS_SYNC, *render.FAIL_FAST)
             start(PROXY, alluxio.command(self._shares.proxy, *options, "alluxio.proxy.AlluxioProxy"))
 
     def _check_proxy(self) -> Problem | None:

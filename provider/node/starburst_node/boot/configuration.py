@@ -49,7 +49,7 @@ def write(
     texts, unreadable = catalog_files.prepare(node.aws, context, listed)
     own = {name: catalogs.file(context, name, lines) for name, lines in catalogs.own(context).items()}
     variables = _variables(node, settings, keys) | json.loads(passwords.strip() or "{}")
-    of_cache = {S3_MAPPING.name: catalogs.s3_mapping(settings, context.place)} if settings.has_alluxio else {}
+    of_cache = {S3_MAPPING.name: catalogs.NO_MAPPING} if settings.has_alluxio else {}
     if settings.has_trino_cache:
         of_cache |= trino_cache.managers(cluster.engine, shares.cache)
         variables |= trino_cache.variables(cluster.engine, shares.cache)

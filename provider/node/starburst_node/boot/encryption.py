@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Iterator
 
 from starburst_node import paths
-from starburst_node.engines.base import Engine
+from starburst_node.boot.extensions import Extension
 from starburst_node.errors import NodeError
 from starburst_node.render import properties, trino
 from starburst_node.render.encryption import own_settings
@@ -25,21 +26,20 @@ def configure_alluxio(settings: TrinoSettings) -> None:
             original.replace(jar)
         if not settings.sse:
             continue
-        classes = java.compile_classes(alluxio.JAVA, [jar], HANDLER)
+        classes = java.compile_classes(alluxio.JAVA, [jar], {HANDLER: java.source(HANDLER)})
         shutil.copy(jar.replace(original), jar)
         java.add_to_jar(jar, {**classes, java.HANDLERS: HANDLER, **_resource(settings.sse)})
 
 
-def configure_exchange(settings: TrinoSettings, engine: Engine) -> None:
+def extensions(settings: TrinoSettings) -> Iterator[Extension]:
     """Follows the exchange manager's final settings, which a folder or script may have changed."""
-    jar = paths.TRINO / "plugin/exchange-filesystem/starburst-encryption.jar"
-    jar.unlink(missing_ok=True)
     text = files.read(paths.TRINO_ETC / trino.EXCHANGE_MANAGER) if settings.sse and settings.exchange else ""
     config = own_settings(properties.read(text))
     by_type = {"S3": "AES256", "KMS": config.get("exchange.s3.sse.kms-key-id")}
     if value := by_type.get(config.get("exchange.s3.sse.type", "").upper()):
-        classes = java.compile_classes(engine.java, jar.parent.glob("*.jar"), INTERCEPTOR)
-        java.add_to_jar(jar, {**classes, java.INTERCEPTORS: INTERCEPTOR, **_resource(value)})
+        error = "s3.serverSideEncryption does not work with presto.exchangeUri in this release"
+        resources = {java.INTERCEPTORS: f"{INTERCEPTOR}\n", **_resource(value)}
+        yield Extension(INTERCEPTOR, paths.TRINO / "plugin/exchange-filesystem", error=error, resources=resources)
 
 
 def _resource(encryption: str) -> dict[str, str]:

@@ -3,116 +3,92 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
-from dataclasses import replace
+from collections.abc import Iterator
 from pathlib import Path
 
-from starburst_node import partitions, paths
+from starburst_node import paths
+from starburst_node.boot.extensions import Extension
+from starburst_node.constants import CACHE_PORT
 from starburst_node.errors import NodeError
-from starburst_node.facts import Place
 from starburst_node.node import Cluster
 from starburst_node.preload import routes
-from starburst_node.render import catalogs, encryption, properties
+from starburst_node.render import catalogs, encryption
 from starburst_node.render.s3_settings import own_setting
-from starburst_node.settings import TrinoSettings
-from starburst_node.system import files, java, process
+from starburst_node.settings import TrinoSettings, without_guard
+from starburst_node.system import files
 from starburst_node.system.java import HANDLERS, INTERCEPTORS
 from starburst_node.system.log import log
 
-JAR = "starburst-alluxio-routes.jar"
-ROOT_MOUNT = "starburst-root-mount.properties"
 PLUGINS = ("hive", "hive-hadoop2", "iceberg")
+S3_INTERFACE = re.compile(rf"(127\.0\.0\.1|localhost)\\?:{CACHE_PORT}\b")
+BYPASSED = "nothing is read through Alluxio, because the route does not fit this release"
 
 
-def configure(settings: TrinoSettings, cluster: Cluster, access_key: str) -> None:
-    # A custom image can have the handler of another cluster.
-    for jar in paths.TRINO.glob(f"plugin/**/{JAR}"):
-        jar.unlink()
-    texts = {file: files.read(file) for file in paths.TRINO_ETC.glob("catalog/*.properties")}
+def configure(settings: TrinoSettings, cluster: Cluster) -> None:
+    texts = _catalogs()
+    if settings.has_alluxio and settings.has_guard("alluxio-reads"):
+        _refuse_own_routes({**texts, paths.S3_MAPPING: files.read(paths.S3_MAPPING)})
+    is_routed = settings.has_alluxio and _is_native(cluster)
     for file, text in texts.items():
-        with_defaults = catalogs.with_hive_defaults(cluster.engine, text)
-        texts[file] = encryption.for_catalog(settings, cluster.engine, with_defaults)
-        if texts[file] != text:
-            files.write_as("presto", file, texts[file])
-    if not settings.has_alluxio:
-        return
-    is_native = "native-s3" in cluster.engine.file_systems
-    for file, text in texts.items() if is_native else ():
-        if (routed := routes.of_catalog(file.stem, text, settings, cluster)) != text:
-            files.write_as("presto", file, routed)
-    if settings.is_tiered and settings.role == "coordinator":
-        return
-    if is_native:
-        _add_interceptors(settings, cluster)
-    else:
-        _add_handler(settings, cluster, texts, access_key)
+        complete = encryption.for_catalog(settings, cluster.engine, catalogs.with_workarounds(cluster.engine, text))
+        if is_routed:
+            complete = routes.of_catalog(file.stem, complete, settings, cluster)
+        if complete != text:
+            files.write_as("presto", file, complete)
+    if settings.mode == "cluster" and settings.role == "worker":
+        routes.read_through_alluxio([settings.root] if routes.is_generated() else [])
 
 
-def _add_interceptors(settings: TrinoSettings, cluster: Cluster) -> None:
-    """They use internals of the SDK, which a later release may lack."""
-    folders = _folders_with("*sdk-core-2*.jar")
-    names = ["AlluxioReads"] if settings.is_tiered else ["AlluxioReads", "AlluxioListings"]
-    resources = {INTERCEPTORS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
-    if not folders:
-        return _bypass_alluxio(settings, cluster, "no connector has version 2 of the AWS SDK")
-    try:
-        return _install(cluster, folders, names, resources)
-    except (NodeError, OSError) as error:
-        is_on_all_nodes = isinstance(error, process.ProcessError) and re.search(r"\.java:\d+: error", error.output)
-        # In the mode `cluster`, the other nodes would see this one's writes a minute late.
-        if not settings.is_tiered and not is_on_all_nodes:
-            raise
-        return _bypass_alluxio(settings, cluster, f"the interceptors for the AWS SDK do not compile: {error}")
+def _refuse_own_routes(texts: dict[Path, str]) -> None:
+    """Alluxio's S3 interface lists a folder as empty if S3 fails, and shows a large file twice while it writes it."""
+    names = [file.name for file, text in texts.items() if S3_INTERFACE.search(re.sub(r"(?m)^\s*[#!].*", "", text))]
+    if names:
+        raise NodeError(
+            f"{', '.join(sorted(names))}: requests to Alluxio's S3 interface can give wrong results; "
+            f"remove that endpoint, or, {without_guard('alluxio-reads')}"
+        )
 
 
-def _bypass_alluxio(settings: TrinoSettings, cluster: Cluster, cause: str) -> None:
-    """Without the interceptors, Alluxio's errors can become wrong results."""
-    if routes.is_generated(settings, cluster.place):
-        log.info("nothing is read through Alluxio: %s", cause)
-        direct = catalogs.s3_mapping(replace(settings, mode="tiered"), cluster.place)
-        files.update(paths.S3_MAPPING, direct, reader="presto")
+def extensions(settings: TrinoSettings, cluster: Cluster, access_key: str) -> Iterator[Extension]:
+    """They use internals of the AWS SDK, which a later release may lack. Then all requests go to S3."""
+    if settings.role == "coordinator":
+        yield from _iceberg_lengths(settings, cluster)
+    elif settings.has_alluxio and _is_native(cluster):
+        for folder in _folders_with("*sdk-core-2*.jar"):
+            yield Extension("AlluxioReads", folder, problem=BYPASSED, resources={INTERCEPTORS: "AlluxioReads\n"})
+    elif settings.has_alluxio and _may_route_all_catalogs(settings, access_key):
+        for folder in _folders_with("**/*aws-java-sdk-s3-*.jar"):
+            yield Extension("AlluxioRoutes", folder, problem=BYPASSED, resources={HANDLERS: "AlluxioRoutes\n"})
 
 
-def _add_handler(settings: TrinoSettings, cluster: Cluster, texts: Mapping[Path, str], access_key: str) -> None:
-    """Serves an engine that has one S3 endpoint for each catalog.
+def _iceberg_lengths(settings: TrinoSettings, cluster: Cluster) -> Iterator[Extension]:
+    """Without the disk cache, Trino uses a cache in memory that keeps the lengths itself."""
+    folder = paths.TRINO / "plugin/iceberg"
+    if settings.has_trino_cache and cluster.engine.supports("s3-application-id") and folder.is_dir():
+        yield Extension("IcebergLengths", folder, resources={INTERCEPTORS: "IcebergLengths\n"})
 
-    With Alluxio as that endpoint, a table outside the root mount would appear empty.
-    """
-    folders = _folders_with("**/*aws-java-sdk-s3-*.jar")
-    # The handler applies to all catalogs.
+
+def _may_route_all_catalogs(settings: TrinoSettings, access_key: str) -> bool:
+    """A handler for version 1 of the SDK cannot tell catalogs apart."""
     obstacles = [
         f"the catalog {file.stem} sets {name}"
-        for file, text in texts.items()
+        for file, text in _catalogs().items()
         if (name := own_setting(text, settings, access_key))
     ]
-    if not folders:
-        obstacles.append("no connector has version 1 of the AWS SDK")
-    if not routes.is_generated(settings, cluster.place):
+    if not routes.is_generated():
         obstacles.append("s3.json was replaced")
     if obstacles:
         log.info("nothing is read through Alluxio: %s", obstacles[0])
-    else:
-        names = ["AlluxioRoutes"] if settings.is_tiered else ["AlluxioRoutes", "AlluxioListingsV1"]
-        resources = {HANDLERS: properties.lines(names), ROOT_MOUNT: _root_mount(settings, cluster.place)}
-        _install(cluster, folders, names, resources)
+    return not obstacles
 
 
-def _root_mount(settings: TrinoSettings, place: Place) -> str:
-    """Returns the settings of `RootMount.java`."""
-    region = place.root_region or place.region
-    values = {"root": f"{settings.root}/", "region": region, "endpoint": settings.s3_endpoint}
-    # Version 1 of the SDK does not know newer regions.
-    values["v1-endpoint"] = settings.s3_endpoint or partitions.s3_endpoint(region)
-    return properties.write({name: properties.escape(value) for name, value in values.items()})
+def _is_native(cluster: Cluster) -> bool:
+    return "native-s3" in cluster.engine.file_systems
+
+
+def _catalogs() -> dict[Path, str]:
+    return {file: files.read(file) for file in paths.TRINO_ETC.glob("catalog/*.properties")}
 
 
 def _folders_with(pattern: str) -> list[Path]:
-    return [jar.parent for name in PLUGINS for jar in paths.TRINO.glob(f"plugin/{name}/{pattern}")]
-
-
-def _install(cluster: Cluster, folders: list[Path], names: Iterable[str], resources: Mapping[str, str]) -> None:
-    """Compiles classes against the engine's own SDK, and adds them to its plugins."""
-    libraries = [*folders[0].glob("*.jar"), *paths.TRINO.glob("lib/*jackson*.jar")]
-    classes = java.compile_classes(cluster.engine.java, libraries, *names)
-    for folder in set(folders):
-        java.add_to_jar(folder / JAR, {**classes, **resources})
+    return sorted({jar.parent for name in PLUGINS for jar in paths.TRINO.glob(f"plugin/{name}/{pattern}")})

@@ -16,20 +16,18 @@ from starburst_node.boot import (
     alluxio,
     configuration,
     encryption,
-    glue_commits,
-    iceberg_lengths,
+    extensions,
+    guards,
     root_mount,
     s3_routes,
     services,
     storage,
-    transactional_tables,
     trino_cache,
 )
 from starburst_node.boot.preparation import Preparation
 from starburst_node.boot.topology import Topology
 from starburst_node.constants import CATALOGS_TAG
 from starburst_node.decide.catalogs import disabled, refused
-from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
@@ -76,13 +74,14 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
     if settings.role == "coordinator":
         master.publish(node.home, settings, place)
         _serve_workers(node, place, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
+    extensions.remove_all()
     node.begin("running the bootstrap script")
     configuration.run_script(node, settings)
     configuration.leave_out_missing_agents()
-    s3_routes.configure(settings, cluster, keys.access_key)
-    encryption.configure_exchange(settings, cluster.engine)
+    node.begin("extending the engine")
+    s3_routes.configure(settings, cluster)
     # Compiles while the proxy and Alluxio start. The steps above can change the plugins' jars.
-    compiled = waiting.in_background(partial(_extend_connectors, settings, cluster.engine))
+    compiled = waiting.in_background(partial(_extend_engine, node, settings, cluster, keys))
     if isinstance(settings, CoordinatorSettings) and settings.has_relay:
         relay.start(cluster.trino(settings))
     if isinstance(settings, CoordinatorSettings):
@@ -107,10 +106,13 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
         start_worker(node, settings, cluster, keys, shares, started, start_engine)
 
 
-def _extend_connectors(settings: TrinoSettings, engine: Engine) -> None:
-    iceberg_lengths.configure(settings, engine)
-    glue_commits.configure(settings, engine)
-    transactional_tables.configure(settings, engine)
+def _extend_engine(node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets) -> None:
+    wanted = [
+        *guards.extensions(settings, cluster.engine),
+        *s3_routes.extensions(settings, cluster, keys.access_key),
+        *encryption.extensions(settings),
+    ]
+    extensions.install(node, cluster.engine, wanted)
 
 
 def start_worker(
@@ -155,7 +157,7 @@ def _do_queries_need_alluxio(settings: TrinoSettings, cluster: Cluster, *, joins
     if not settings.is_tiered:
         return settings.has_alluxio
     lacks_workers = cluster.engine.supports("alluxio-client") and not joins_others
-    return lacks_workers or not routes.is_generated(settings, cluster.place)
+    return lacks_workers or not routes.is_generated()
 
 
 def _start_engine(
@@ -207,7 +209,7 @@ def _find_place(node: Node, settings: TrinoSettings, found: Topology) -> Place:
 def _prepare_handover(node: Node, settings: TrinoSettings, place: Place) -> None:
     node.begin("preparing the handover")
     if settings.mode == "cluster":
-        # Each generation has its own Alluxio, so a query could miss a write. Only a manual update gets here.
+        # The preview refuses this, so only a manual update gets here.
         raise NodeError("NodeGeneration cannot be raised while AlluxioMode is cluster")
     if settings.role == "worker":
         worker.redirect_to_own_coordinator(place)

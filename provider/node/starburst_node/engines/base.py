@@ -1,4 +1,4 @@
-"""The interface of a query engine, and its lookups in `packages/engines.txt`."""
+"""The interface of a query engine, and its lookups in `packages/engines.txt` and `packages/workarounds.txt`."""
 
 from __future__ import annotations
 
@@ -47,9 +47,8 @@ class Engine:
     loads_passwords_late: ClassVar[bool] = False
     # Whether a request with a password must also name its user in a header.
     needs_user_header: ClassVar[bool] = False
-    # Whether it updates an Iceberg table in AWS Glue without checking that the table is unchanged.
-    overwrites_glue_commits: ClassVar[bool] = False
-    reads_transactional_tables: ClassVar[bool] = True
+    # The Java package of its plugin interfaces.
+    spi: ClassVar[str] = "io.prestosql.spi"
     # The JMX bean with the bytes read from `Cache` or `External`. Empty if OpenMetrics has them.
     cache_bean: ClassVar[str] = ""
     # Whether catalogs that bypass Alluxio keep the defaults of the older S3 file system.
@@ -91,11 +90,6 @@ class Engine:
                 translated["connection-url"] += MYSQL_TLS[mode]
         return ({"allow-drop-table": "true"} if connector in ("mysql", "postgresql") else {}) | translated
 
-    def hive_defaults(self) -> dict[str, str]:
-        """Returns the properties that prevent wrong results in a catalog of the connector `hive-hadoop2`."""
-        # By position, a file with another order of columns gives wrong values. Trino and Hive use the names.
-        return {"hive.parquet.use-column-names": "true"}
-
     def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
         """Returns the name of the cache that each cached catalog uses inside the engine."""
         return {}
@@ -136,6 +130,15 @@ class Engine:
     def supports(self, capability: str) -> bool:
         return capability in self._values("capability")
 
+    def workarounds(self, place: str) -> dict[str, str]:
+        """Returns the properties that avoid wrong results. `place` is `server` or the name of a connector."""
+        pairs = (value.partition("=") for kinds, value in self._workarounds() if place in kinds.split(","))
+        return {name: value for name, is_property, value in pairs if is_property}
+
+    def guards(self) -> list[tuple[str, str]]:
+        """Returns the name of each guard that this release needs, with a Java class. A guard can have several."""
+        return [(guard, value) for guard, value in self._workarounds() if "=" not in value]
+
     def check(self, settings: TrinoSettings) -> None:
         """Rejects inputs that this engine does not support. The preview cannot if the archive was renamed."""
         if settings.distribution not in ("", self.distribution):
@@ -157,6 +160,9 @@ class Engine:
 
     def _values(self, kind: str) -> list[str]:
         return [row[1] for row in tables.rows("engines") if row[0] == kind and any(map(self._is_in, row[2:]))]
+
+    def _workarounds(self) -> list[tuple[str, str]]:
+        return [(row[0], row[1]) for row in tables.rows("workarounds") if any(map(self._is_in, row[3:]))]
 
     def _is_in(self, releases: str) -> bool:
         distribution, _, bounds = releases.partition(":")

@@ -31,8 +31,7 @@ class PrestoDbEngine(Engine):
     has_one_access_control = True
     loads_passwords_late = True
     needs_user_header = True
-    overwrites_glue_commits = True
-    reads_transactional_tables = False
+    spi = "com.facebook.presto.spi"
     cache_bean = "com.facebook.alluxio:name=Client.CacheBytesRead{},type=meters"
 
     @staticmethod
@@ -64,11 +63,6 @@ class PrestoDbEngine(Engine):
         if uri := translated.pop("iceberg.rest-catalog.uri", ""):
             translated["iceberg.rest.uri"] = uri
         return translated
-
-    def hive_defaults(self) -> dict[str, str]:
-        # It lacks the hash of `bucketing_version=2`, Hive 3's default, so filters and joins would miss most rows
-        # (github.com/prestodb/presto/issues/25148). This property does not change what it writes.
-        return super().hive_defaults() | {"hive.ignore-table-bucketing": "true"}
 
     def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
         return {name: cache for name, lines in catalogs.items() if (cache := prestodb_cache.name_for(lines))}

@@ -11,6 +11,7 @@ from starburst_node.render import trino_cache
 
 class TrinoEngine(Engine):
     header = "X-Trino"
+    spi = "io.trino.spi"
     keeps_hadoop_s3_defaults = True
     superset_scheme = "trino"
     needs_pyhive = False
@@ -27,9 +28,6 @@ class TrinoEngine(Engine):
 
     def catalog(self, config: Mapping[str, str]) -> dict[str, str]:
         return dict(config)
-
-    def hive_defaults(self) -> dict[str, str]:
-        return {}
 
     def caches(self, catalogs: Mapping[str, list[str]]) -> dict[str, str]:
         is_shared = self.supports("shared-file-cache")

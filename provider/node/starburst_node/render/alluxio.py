@@ -31,14 +31,11 @@ READS = {
     "alluxio.user.ufs.block.read.location.policy": "alluxio.client.block.policy.DeterministicHashPolicy",
     "alluxio.user.file.passive.cache.enabled": "false",
 }
-# In a tiered cache, Trino lists files in S3 and caches them under their modification time. Old content from Alluxio
-# would stay in that cache for good, so the S3 proxy compares the ETag on each request. These options override the
-# user's properties.
+# Trino lists files in S3. Old content from Alluxio would not fit their lengths, and would stay in Trino's cache for
+# good. So the S3 proxy compares the ETag on each request. These options override the user's properties.
 ALWAYS_SYNC = ("-Dalluxio.user.file.metadata.sync.interval=0", "-Dalluxio.user.metadata.cache.enabled=false")
 # Without a leader, the proxy would retry for two minutes. Trino reads from S3 as soon as it gives up.
 FAIL_FAST = ("-Dalluxio.user.rpc.retry.max.duration=10s",)
-# Listing a preloaded folder must not write folder markers into it.
-TIERED = {"alluxio.underfs.object.store.breadcrumbs.enabled": "false"}
 
 
 def class_path(jars: Iterable[Path]) -> str:
@@ -110,12 +107,13 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         "alluxio.master.backup.directory": Path("/", settings.folder, "alluxio_backups"),
         # Uploads are buffered here in full, and /tmp is in memory.
         "alluxio.tmp.dirs": paths.HOME / "tmp",
-        # Files that other programs write are seen after this time.
-        "alluxio.user.file.metadata.sync.interval": "1min",
+        # Tables at `alluxio://` see other programs' changes at once.
+        "alluxio.user.file.metadata.sync.interval": 0,
+        # Listing a folder must not write folder markers into it.
+        "alluxio.underfs.object.store.breadcrumbs.enabled": "false",
         "alluxio.proxy.web.hostname": "127.0.0.1",
         "alluxio.proxy.web.bind.host": "127.0.0.1",
         **READS,
-        **(TIERED if settings.is_tiered else {}),
         **_under_store(settings.s3_endpoint, place.root_region or place.region),
     }
     if settings.sse and not settings.kms_key:

@@ -23,15 +23,13 @@ from starburst_node.settings import TrinoSettings
 
 # The local Alluxio S3 proxy, which lets tables keep their s3:// locations.
 CACHE = f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3"
-SOCKET_TIMEOUTS = ("s3.socket-read-timeout", "s3.socket-timeout")
-SOCKET_TIMEOUT = "10m"
+# The content of `s3.json`. It maps nothing, but the user's folder or script may replace the file.
+NO_MAPPING = json.dumps({"mappings": [{"useClusterDefault": True}]}) + "\n"
 METASTORE_TIMEOUT_NAME = "hive.metastore.thrift.client.read-timeout"
 OLD_METASTORE_TIMEOUT_NAME = "hive.metastore-timeout"
 # After its default of ten seconds, Trino sends a commit again, and releases the lock while the first call still runs
 # (github.com/trinodb/trino/issues/26656). This is longer than Trino retries, and shorter than the lock lasts.
 METASTORE_TIMEOUT = "2m"
-# Twice Trino's default. Each core has a writer that buffers two parts. More would not fit in 2 GiB per core.
-PART_SIZE = "64MB"
 PENDING, LEFT_OUT = " is pending", " is left out"
 BASE_32 = "0123456789abcdefghijklmnopqrstuv"
 
@@ -101,14 +99,10 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     """Returns the text of a catalog. `shares` is the number of caches inside the engine."""
     is_delta = "connector.name=delta_lake" in lines
     has_role = any(line.startswith("s3.iam-role=") for line in lines)
-    # Alluxio ignores the conditional writes that Delta Lake commits rely on. And Trino would assume a catalog's role
-    # with the dummy keys for Alluxio.
+    # Alluxio would ignore a catalog's role. Delta Lake tables are never read through it.
     file_systems = _file_systems(context, is_direct=is_delta or has_role)
     if has_role and context.engine.supports("s3-auth-type"):
         file_systems["s3.auth-type"] = "IAM_ROLE"
-    # Trino rejects a property set under both names.
-    if any(line.partition("=")[0] in SOCKET_TIMEOUTS for line in lines):
-        file_systems = {name: value for name, value in file_systems.items() if name not in SOCKET_TIMEOUTS}
     file_systems |= context.engine.catalog_cache_properties(
         name, lines, shares if context.settings.has_trino_cache else 0
     )
@@ -129,15 +123,16 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
     uses_thrift = "!s3" in lines and "hive.metastore.uri" in config
     if uses_thrift and context.engine.supports("metastore-read-timeout") and OLD_METASTORE_TIMEOUT_NAME not in config:
         config.setdefault(METASTORE_TIMEOUT_NAME, METASTORE_TIMEOUT)
-    return encryption.for_catalog(context.settings, context.engine, properties.write(context.engine.catalog(config)))
+    translated = with_workarounds(context.engine, properties.write(context.engine.catalog(config)))
+    return encryption.for_catalog(context.settings, context.engine, translated)
 
 
-def with_hive_defaults(engine: Engine, text: str) -> str:
-    """Adds the defaults that a catalog's final file does not set, wherever the file came from."""
+def with_workarounds(engine: Engine, text: str) -> str:
+    """Adds the properties against wrong results that a catalog does not set itself."""
     config = properties.read(text)
-    missing = {name: value for name, value in engine.hive_defaults().items() if name not in config}
-    is_hive = config.get("connector.name", "").strip() == "hive-hadoop2"
-    return properties.replaced(text, missing) if is_hive and missing else text
+    wanted = engine.workarounds(config.get("connector.name", "").strip())
+    missing = {name: value for name, value in wanted.items() if name not in config}
+    return properties.replaced(text, missing) if missing else text
 
 
 def _s3_tables(engine: Engine) -> dict[str, str]:
@@ -154,7 +149,6 @@ def metastore(settings: TrinoSettings, place: Place) -> tuple[str, int]:
 
 def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
     has_alluxio = context.settings.has_alluxio
-    writes_to_alluxio = has_alluxio and not context.settings.is_tiered
     config = {f"fs.{name}.enabled": "true" for name in context.engine.file_systems if has_alluxio or name != "alluxio"}
     is_native = "native-s3" in context.engine.file_systems
     prefix = "s3" if is_native else "hive.s3"
@@ -164,46 +158,30 @@ def _file_systems(context: Context, *, is_direct: bool) -> dict[str, str]:
     elif is_native:
         config["s3.region"] = context.place.root_region or context.place.region
     elif not (is_direct and context.engine.keeps_hadoop_s3_defaults):
-        config |= _hadoop_s3(context.place.root_region or context.place.region, writes_to_alluxio=writes_to_alluxio)
+        config |= _hadoop_s3(context.place.root_region or context.place.region)
     if context.settings.s3_endpoint:
         config[f"{prefix}.endpoint"] = context.settings.s3_endpoint
     if context.has_keys:
         config |= key_variables(prefix)
-    if writes_to_alluxio and is_native and not is_direct:
-        # Alluxio responds only after writing the whole file. A retry would write it again.
-        config[SOCKET_TIMEOUTS[context.engine.supports("s3-socket-timeout")]] = SOCKET_TIMEOUT
-        # A file that fits one part is written once. Parts are written, read and written again, and then copied.
-        config["s3.streaming.part-size"] = PART_SIZE
     if has_alluxio and is_native and not is_direct:
-        # A tiered cache maps nothing, but the user's folder or script may replace the file.
         config["s3.security-mapping.enabled"] = "true"
         config["s3.security-mapping.config-file"] = str(S3_MAPPING)
-        if context.settings.is_tiered:
-            config["s3.security-mapping.refresh-period"] = "1s"
+        config["s3.security-mapping.refresh-period"] = "1s"
     return config
 
 
-def _hadoop_s3(region: str, *, writes_to_alluxio: bool) -> dict[str, str]:
-    """Configures the older S3 file system, which has one endpoint. `AlluxioRoutes.java` applies the mapping to it."""
-    config = {
+def _hadoop_s3(region: str) -> dict[str, str]:
+    """Configures the older S3 file system."""
+    return {
         # The default is in us-east-1, which a private subnet cannot reach.
         "hive.s3.endpoint": partitions.s3_endpoint(region),
         # Whole files are buffered here, and /tmp is in memory.
         "hive.s3.staging-directory": str(TRINO_UPLOADS),
     }
-    for_writes = {"hive.s3.socket-timeout": SOCKET_TIMEOUT, "hive.s3.multipart.min-file-size": "5GB"}
-    return config | (for_writes if writes_to_alluxio else {})
 
 
 def key_variables(prefix: str) -> dict[str, str]:
     return {f"{prefix}.aws-access-key": "${ENV:S3_ACCESS}", f"{prefix}.aws-secret-key": "${ENV:S3_SECRET}"}
-
-
-def s3_mapping(settings: TrinoSettings, place: Place) -> str:
-    """Routes the root mount to Alluxio in the mode `cluster`, and the rest to S3. Alluxio needs only a user name."""
-    alluxio = {"endpoint": CACHE, "region": place.region, "accessKey": "presto", "secretKey": "presto"}
-    cached = [] if settings.is_tiered else [{"prefix": f"{settings.root}/", **alluxio}]
-    return json.dumps({"mappings": [*cached, {"useClusterDefault": True}]}) + "\n"
 
 
 def environment(variables: Mapping[str, str]) -> str:

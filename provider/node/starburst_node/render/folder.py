@@ -17,6 +17,13 @@ from starburst_node.render.limits import ANY_MEMORY
 from starburst_node.render.trino_cache import SECURITY_MAPPING
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 
+# Old names of properties that the node sets.
+RENAMED = {
+    OLD_METASTORE_TIMEOUT_NAME: METASTORE_TIMEOUT_NAME,
+    "optimizer.mark-distinct-strategy": "optimizer.distinct-aggregations-strategy",
+    "optimizer.push-aggregation-through-join": "optimizer.push-aggregation-through-outer-join",
+}
+
 
 def ignored(settings: TrinoSettings, folder: Mapping[str, str]) -> list[str]:
     """Returns a folder's files and properties that `packages/reserved.txt` reserves."""
@@ -88,9 +95,8 @@ def _merge_file(name: str, own: str, text: str) -> str:
     if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
         # Presto refuses these with any other access control.
         own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
-    if OLD_METASTORE_TIMEOUT_NAME in properties.read(text):
-        # Trino rejects a property set under both names.
-        own = properties.without(own, [METASTORE_TIMEOUT_NAME])
+    # Trino rejects a property set under both names.
+    own = properties.without(own, [new for old, new in RENAMED.items() if old in properties.read(text)])
     return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
 
 

@@ -7,7 +7,7 @@ import re
 from starburst_node import partitions
 from starburst_node.paths import S3_MAPPING
 from starburst_node.render import encryption, properties
-from starburst_node.render.catalogs import CACHE, PART_SIZE, SOCKET_TIMEOUT, SOCKET_TIMEOUTS
+from starburst_node.render.catalogs import CACHE
 from starburst_node.render.trino_cache import SECURITY_MAPPING
 from starburst_node.settings import StorageSettings
 
@@ -22,7 +22,6 @@ NEUTRAL = re.compile(
     r"(?i)|none|false|standard|presto|\$\{ENV:S3_ACCESS\}|(https://)?s3(\.[a-z0-9-]+)?\."
     f"({'|'.join(map(re.escape, partitions.suffixes()))})"
 )
-FOR_ALLUXIO = {"s3.streaming.part-size": PART_SIZE, **dict.fromkeys(SOCKET_TIMEOUTS, SOCKET_TIMEOUT)}
 
 # `Redirect.java` recognizes a catalog by this ID.
 APPLICATION, PRELOADING = "s3.application-id", "starburst-preload"
@@ -42,12 +41,11 @@ def without_alluxio(text: str) -> str:
     values = _values(text)
     if not _has_nodes_mapping(values):
         return text
-    generated = (name for name in values if name.startswith(SECURITY_MAPPING) or FOR_ALLUXIO.get(name) == values[name])
-    return properties.without(text, generated)
+    return properties.without(text, (name for name in values if name.startswith(SECURITY_MAPPING)))
 
 
 def with_preloading(text: str) -> str:
-    """Lets a catalog read preloaded files through Alluxio, unless it has another mapping or application ID."""
+    """Lets a catalog read through Alluxio, unless it has another mapping or application ID."""
     values = _values(text)
     if not _has_nodes_mapping(values) or APPLICATION in values:
         return text

@@ -81,7 +81,7 @@ def _of_coordinator(settings: CoordinatorSettings, engine: Engine) -> dict[str, 
         # The default is five minutes, which the boot of a first worker can take.
         "query-manager.required-workers-max-wait": f"{WORKER_WAIT_MINUTES}m",
     }
-    config |= engine.coordinator_properties()
+    config |= engine.coordinator_properties() | engine.workarounds("server")
     if settings.has_https:
         # HTTP stays for the nodes. The security group keeps clients away from it.
         config["http-server.https.enabled"] = "true"

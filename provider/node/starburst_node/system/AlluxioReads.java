@@ -8,7 +8,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
 /**
- * An interceptor for version 2 of the AWS SDK. It sends the first attempt to read a preloaded file to Alluxio. Retries
+ * An interceptor for version 2 of the AWS SDK. It sends the first attempt to read in a listed folder to Alluxio. Retries
  * and all other requests go to S3. It also guards the bodies that a security mapping requests from Alluxio.
  */
 public class AlluxioReads implements ExecutionInterceptor {
@@ -16,7 +16,7 @@ public class AlluxioReads implements ExecutionInterceptor {
     private static final Semaphore OPEN_ATTEMPTS = new Semaphore(64);
     private static final ExecutionAttribute<Read> READ = new ExecutionAttribute<>("AlluxioRead");
 
-    static boolean isAlluxio(SdkHttpRequest request) {
+    private static boolean isAlluxio(SdkHttpRequest request) {
         return request.host().equals("127.0.0.1") && request.port() == PreloadedFolders.PORT;
     }
 

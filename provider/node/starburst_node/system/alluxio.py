@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 import json
-import time
 from collections.abc import Iterable
 from pathlib import Path
-from urllib.parse import quote
-from xml.etree import ElementTree
 
 from starburst_node import paths
 from starburst_node.constants import ALLUXIO_JOURNAL_PORT, CACHE_PORT
 from starburst_node.errors import NodeError
 from starburst_node.facts import CacheCounts, Leader
 from starburst_node.render import alluxio, log_excerpt
-from starburst_node.render.catalogs import CACHE
 from starburst_node.system import files, machine, process, web
-from starburst_node.system.log import log
 
 JAVA = 17
 SHELL = "alluxio.cli.fs.FileSystemShell"
@@ -143,20 +138,3 @@ def _named(counters: dict[str, int], name: str) -> dict[str, int]:
 
 def decommission(address: str) -> None:
     tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
-
-
-def abort_uploads(bucket: str, older_than: float, interface: str = CACHE) -> None:
-    """Aborts abandoned uploads. Alluxio's cleaner misses those started by a node that is gone."""
-    user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
-    listed = web.request(f"{interface}/{bucket}?uploads", headers=user, timeout=60)
-    for upload in ElementTree.fromstring(listed).iter("Upload"):
-        key, number = quote(upload.findtext("Key", "")), quote(upload.findtext("UploadId", ""))
-        # Alluxio writes local time despite the Z.
-        began = time.mktime(time.strptime(upload.findtext("Initiated", "")[:19], "%Y-%m-%dT%H:%M:%S"))
-        if time.time() - began < older_than:
-            continue
-        try:
-            web.request(f"{interface}/{bucket}/{key}?uploadId={number}", "DELETE", headers=user, timeout=60)
-            log.info("aborted the abandoned upload of %s", key)
-        except NodeError as error:
-            log.info("the abandoned upload of %s was not aborted: %s", key, error)

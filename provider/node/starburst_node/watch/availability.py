@@ -49,11 +49,10 @@ class Availability:
 class Counter:
     """Counts the unavailable nodes in a coordinator's generation."""
 
-    def __init__(self, aws: Aws, trino: Trino, is_active: Callable[[], bool], *, is_tiered: bool) -> None:
+    def __init__(self, aws: Aws, trino: Trino, is_active: Callable[[], bool]) -> None:
         self._aws = aws
         self._trino = trino
         self._is_active = is_active
-        self._is_tiered = is_tiered
         self._healthy: dict[str, set[str]] = {}
 
     def count(self) -> dict[str, int]:
@@ -83,7 +82,7 @@ class Counter:
         return availability.unavailable(seen)
 
     def _is_ready(self, status: str) -> bool:
-        """With two tiers, queries run without Alluxio."""
-        if self._is_tiered and status.startswith(DEGRADED_STATUS):
+        """Queries run without Alluxio."""
+        if status.startswith(DEGRADED_STATUS):
             return all("alluxio" in problem.lower() for problem in status.split("; "))
         return status == READY_STATUS

@@ -36,7 +36,6 @@ from starburst_node.watch.query_log import QueryLog
 from starburst_node.watch.scaling import Scaling
 
 LARGEST_LOG = 256 * 2**20
-ABANDONED_AFTER = 24 * 3600
 REBOOTED = "rebooted"
 
 Duties = dict[str, Callable[[], PollResult]]
@@ -187,8 +186,6 @@ def _duties(node: Node, own: settings.TrinoSettings, cluster: Cluster, queries: 
         duties["catalogs"] = Catalogs(node, own, cluster, queries, is_active).poll
     if isinstance(own, settings.CoordinatorSettings):
         duties["availability"] = _availability(node, own, cluster, checks, is_active).poll
-        if own.has_alluxio:
-            duties["uploads"] = lambda: _abort_uploads(own.bucket, is_active=is_active())
         if cluster.own_slot and cluster.place.client_address != cluster.place.address:
             duties["failover"] = Failover(node, cluster, cluster.own_slot, trino).poll
     elif own.metrics:
@@ -207,10 +204,9 @@ def _availability(
     trino = cluster.trino(own)
 
     def serves() -> bool:
-        is_healthy = checks.is_healthy() and (own.is_tiered or not node.problems())
-        return is_healthy and (is_active() or trino.answers(cluster.place.client_address))
+        return checks.is_healthy() and (is_active() or trino.answers(cluster.place.client_address))
 
-    return Availability(node.aws, serves, Counter(node.aws, trino, is_active, is_tiered=own.is_tiered).count)
+    return Availability(node.aws, serves, Counter(node.aws, trino, is_active).count)
 
 
 def _duties_of_alluxio(node: Node, own: settings.TrinoSettings, place: Place) -> Duties:
@@ -243,10 +239,3 @@ def _shorten_logs() -> PollResult:
     for file in large:
         os.truncate(file, 0)
     return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
-
-
-def _abort_uploads(bucket: str, *, is_active: bool) -> PollResult:
-    if not is_active:
-        return PollResult("a standby", "the active coordinator aborts abandoned uploads", 60)
-    alluxio.abort_uploads(bucket, ABANDONED_AFTER)
-    return PollResult("the open uploads", "abort uploads that are older than a day", 3600)

@@ -1,0 +1,49 @@
+"""Decides where each class of the folder `guards` goes. `packages/workarounds.txt` says which releases need it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from starburst_node import paths
+from starburst_node.boot.extensions import Extension
+from starburst_node.engines.base import Engine
+from starburst_node.settings import TrinoSettings
+from starburst_node.system.java import HANDLERS
+
+HIVE, ICEBERG, DELTA = ("hive", "hive-hadoop2", "lakehouse"), ("iceberg", "lakehouse"), ("delta-lake", "lakehouse")
+# Subclasses of `Guard.java`, with their plugins. Only coordinators change tables.
+OF_CONNECTORS = {
+    "DeletionVectors": DELTA,
+    "HiveBuckets": HIVE,
+    "HiveColumns": HIVE,
+    "ReadOnlyIceberg": ICEBERG,
+    "RepeatedCommits": ICEBERG,
+    "TableFolders": ICEBERG + DELTA,
+}
+# Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
+OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
+# Replacements for classes of plugins, on all nodes. The remaining guards replace classes of the server.
+OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi")}
+
+
+def extensions(settings: TrinoSettings, engine: Engine) -> Iterator[Extension]:
+    for guard, name in engine.guards():
+        if not settings.has_guard(guard):
+            continue
+        if name in OF_PLUGINS:
+            yield from (Extension(name, folder, guard) for folder in _plugins(OF_PLUGINS[name]))
+        elif name not in OF_SDK and name not in OF_CONNECTORS:
+            yield Extension(name, paths.TRINO / "lib", guard)
+        elif settings.role == "coordinator" and name in OF_SDK:
+            for folder in _plugins(OF_SDK[name]):
+                yield Extension(name, folder, guard, resources={HANDLERS: f"{name}\n"})
+        elif settings.role == "coordinator":
+            listed = {"starburst-engine.properties": f"spi={engine.spi}\n"}
+            listed["starburst-guards.properties"] = f"{name}={guard}\n"
+            for folder in _plugins(OF_CONNECTORS[name]):
+                yield Extension(name, folder, guard, resources=listed, wraps_plugin=True)
+
+
+def _plugins(names: tuple[str, ...]) -> list[Path]:
+    return [folder for name in dict.fromkeys(names) if (folder := paths.TRINO / "plugin" / name).is_dir()]

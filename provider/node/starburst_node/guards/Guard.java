@@ -1,0 +1,25 @@
+import java.util.List;
+
+/** Checks a connector's calls before they happen. Each transaction has its own instances. */
+abstract class Guard {
+    /** The methods of `ConnectorMetadata` that it relies on. The engine does not start if one is missing. */
+    final List<String> methods;
+
+    Guard(String... methods) {
+        this.methods = List.of(methods);
+    }
+
+    boolean watches(Call call) {
+        return methods.contains(call.name());
+    }
+
+    /** Throws to refuse the call. */
+    abstract void check(Call call) throws Throwable;
+
+    /** Returns the engine's error for a statement that is not supported, which it never retries. */
+    static Throwable refusal(String message) throws ReflectiveOperationException {
+        Object code = Guards.spi("StandardErrorCode").getField("NOT_SUPPORTED").get(null);
+        Class<?> error = Guards.spi(Guards.SPI.contains("trino") ? "TrinoException" : "PrestoException");
+        return (Throwable) error.getConstructor(Guards.spi("ErrorCodeSupplier"), String.class).newInstance(code, message);
+    }
+}

@@ -1,0 +1,78 @@
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.ResourceBundle;
+import java.util.TreeSet;
+
+/**
+ * Puts guards between the engine and a plugin's connectors. It needs only the engine's plugin interfaces, and finds them
+ * by name, so it serves Trino, PrestoDB and PrestoSQL.
+ */
+final class Guards {
+    // The node program writes these files. The second has a line CLASS=NAME for each guard of the plugin.
+    static final String SPI = ResourceBundle.getBundle("starburst-engine").getString("spi");
+    private static final ResourceBundle LISTED = ResourceBundle.getBundle("starburst-guards");
+
+    private Guards() {}
+
+    /** Takes and returns a plugin's connector factories. */
+    static <T> Iterable<T> around(Iterable<T> factories) {
+        try {
+            requireMethods();
+            var guarded = new ArrayList<T>();
+            for (T factory : factories) {
+                guarded.add(guarded(factory, spi("connector.ConnectorFactory"), null));
+            }
+            return guarded;
+        } catch (ReflectiveOperationException error) {
+            throw new IllegalStateException("the guards do not load", error);
+        }
+    }
+
+    static Class<?> spi(String name) throws ClassNotFoundException {
+        return Class.forName(SPI + "." + name);
+    }
+
+    /** A guard that waits for a renamed method would let everything pass. */
+    private static void requireMethods() throws ReflectiveOperationException {
+        var known = new TreeSet<String>();
+        Arrays.stream(spi("connector.ConnectorMetadata").getMethods()).forEach(method -> known.add(method.getName()));
+        for (Guard guard : newGuards()) {
+            if (!known.containsAll(guard.methods)) {
+                String name = LISTED.getString(guard.getClass().getName());
+                throw new IllegalStateException("the guard " + name + " does not fit this release; to do without it, set presto.disabledGuards");
+            }
+        }
+    }
+
+    private static List<Guard> newGuards() throws ReflectiveOperationException {
+        var guards = new ArrayList<Guard>();
+        for (String name : new TreeSet<>(LISTED.keySet())) {
+            guards.add((Guard) Class.forName(name).getDeclaredConstructor().newInstance());
+        }
+        return guards;
+    }
+
+    /** A factory creates connectors, and a connector creates the metadata of each transaction. All get a proxy. */
+    @SuppressWarnings("unchecked")
+    private static <T> T guarded(T target, Class<?> type, Map<?, ?> catalog) throws ReflectiveOperationException {
+        List<Guard> guards = newGuards();
+        Class<?> connector = spi("connector.Connector");
+        Class<?> metadata = spi("connector.ConnectorMetadata");
+        return (T) Proxy.newProxyInstance(Guards.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            var call = new Call(target, method, arguments, catalog);
+            for (Guard guard : guards) {
+                if (catalog != null && guard.watches(call)) {
+                    guard.check(call);
+                }
+            }
+            Class<?> returned = method.getReturnType();
+            if (returned == connector) {
+                return guarded(call.proceed(), connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
+            }
+            return returned == metadata ? guarded(call.proceed(), metadata, catalog) : call.proceed();
+        });
+    }
+}
