@@ -60,7 +60,7 @@ pub fn create(cluster: &Cluster, name: &str, bucket: &str, folder: &str) -> Resu
     cluster.query(&format!("CREATE TABLE {name} (a BIGINT) WITH ({with})")).map(drop)
 }
 
-/// Writes 60 MB through the cache and reads it back. The AWS SDK uses multipart uploads for files over 16 MB.
+/// Writes 60 MB and reads it back. The AWS SDK uses multipart uploads for files over 16 MB.
 pub fn write_large(cluster: &Cluster) -> Result<()> {
     write_file_over(cluster, 16 << 20, LARGE)
 }
@@ -104,26 +104,21 @@ pub fn read(cluster: &Cluster, files: u64, lines: u64) -> Result<Read> {
     Ok(Read { bytes: sent() - before, took })
 }
 
-/// Checks that a query reads a file that Alluxio's listing lacks, as it does after S3 has failed for that file.
-pub fn unlisted_file_is_read(cluster: &Cluster) -> Result<()> {
-    let store = cluster.world.s3.store();
-    let worker = cluster.nodes("worker").pop().context("a worker")?;
-    let url = format!("http://127.0.0.1:39999/api/v1/s3/{}?prefix=alluxio/partial/", seed::BUCKET);
-    let request = ["-fsS", "-H", "Authorization: AWS4-HMAC-SHA256 Credential=presto/", &url];
-    cluster.query("CREATE SCHEMA hive.partial")?;
-    // Alluxio keeps its first listing for a minute.
-    for name in ["first", "second"] {
-        store.put(seed::BUCKET, &format!("alluxio/partial/{name}"), b"1\n")?;
-        let listing = cluster.world.on(&worker, "curl", &request)?;
-        ensure!(listing.contains("first") && !listing.contains("second"), "{listing}");
+/// Checks that the next query reads a file that another program has added.
+pub fn new_file_is_read(cluster: &Cluster) -> Result<()> {
+    let add = |number: u32| cluster.world.put(seed::BUCKET, &format!("alluxio/growing/{number}"), b"1\n");
+    add(1)?;
+    cluster.query("CREATE SCHEMA hive.growing")?;
+    create(cluster, "hive.growing.ones", seed::BUCKET, "alluxio/growing")?;
+    for count in 1..=2 {
+        let rows = cluster.query("SELECT sum(a) FROM hive.growing.ones")?;
+        ensure!(rows == [json!([count])], "{count} files give {rows:?}");
+        add(count + 1)?;
     }
-    create(cluster, "hive.partial.two", seed::BUCKET, "alluxio/partial")?;
-    let rows = cluster.query("SELECT sum(a) FROM hive.partial.two")?;
-    ensure!(rows == [json!([2])], "{rows:?}");
     Ok(())
 }
 
-/// Checks that a query fails with these words if S3 refuses to list its table. Alluxio itself lists that folder as empty.
+/// Checks that a query fails with these words if S3 refuses to list its table.
 pub fn denied_listing_fails(cluster: &Cluster, words: &str) -> Result<()> {
     let store = cluster.world.s3.store();
     store.put(seed::BUCKET, "alluxio/denied/", b"")?;

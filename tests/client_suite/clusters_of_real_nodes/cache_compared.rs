@@ -10,6 +10,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use fake_aws::seed::BUCKET;
 use real_clients::pulumi::UP;
 use serde_json::json;
 use starburst_tests::real::program::WORKERS;
@@ -17,7 +18,7 @@ use starburst_tests::real::{Cluster, Options, Program};
 
 use super::steps::{required_step, step};
 use rounds::{Bench, Costs, ROUNDS, Run, Work};
-use tables::{REMOTE, Tables, Way};
+use tables::{Tables, Way};
 
 /// Four workers with full caches.
 const MEMORY: u64 = 20;
@@ -61,9 +62,8 @@ fn grow(cluster: &Cluster, workers: u32) -> Result<()> {
     if !super::is_measuring() {
         cost::limit_socket_buffers(cluster)?;
     }
-    for node in [cluster.nodes("coordinator"), cluster.nodes("worker")].concat() {
-        cluster.world.on(&node, "python3", &["-c", tables::START_CLUSTER_PROXY])?;
-    }
+    let location = format!("s3://{BUCKET}/{}", tables::THROUGH_ALLUXIO);
+    cluster.on_workers("python3", &["-c", tables::ROUTE_TO_ALLUXIO, &location])?;
     std::thread::sleep(NEW_WORKER_IS_KNOWN);
     Ok(())
 }
@@ -85,7 +85,7 @@ fn measure(cluster: &Cluster, bench: &Bench<'_>, title: &str) -> Result<Costs> {
 /// Checks how many copies of a table the workers store after three reads.
 fn one_copy(cluster: &Cluster, bench: &Bench<'_>, way: Way) -> Result<()> {
     let files = &bench.large;
-    let table = way.table("hive", &bench.tables.with(files, "hive", REMOTE)?);
+    let table = way.table("hive", &bench.tables.with(files, "hive", way.parent())?);
     let marker = "/run/before-the-table";
     cluster.on_workers("touch", &[marker])?;
     for _ in 0..3 {
@@ -102,9 +102,10 @@ fn one_copy(cluster: &Cluster, bench: &Bench<'_>, way: Way) -> Result<()> {
 
 /// Checks the part of a cached table that is not fetched again. Many files make chance matter less.
 fn still_cached_with_a_fourth_worker(cluster: &Cluster, bench: &Bench<'_>) -> Result<()> {
-    let name = bench.tables.with(&bench.small, "hive", REMOTE)?;
-    let read = |way: &Way| bench.run(Work::Small, &rounds::read(Work::Small, &way.table("hive", &name)));
-    let read_all = || Way::CACHED.iter().map(read).collect::<Result<Vec<_>>>();
+    let create = |way: &Way| Ok(way.table("hive", &bench.tables.with(&bench.small, "hive", way.parent())?));
+    let tables = Way::CACHED.iter().map(create).collect::<Result<Vec<_>>>()?;
+    let read = |table: &String| bench.run(Work::Small, &rounds::read(Work::Small, table));
+    let read_all = || tables.iter().map(read).collect::<Result<Vec<_>>>();
     let (cold, _) = (read_all()?, read_all()?);
     grow(cluster, 4)?;
     for ((way, cold), after) in Way::CACHED.into_iter().zip(cold).zip(read_all()?) {

@@ -5,7 +5,6 @@ mod files;
 mod journal;
 mod of_alluxio;
 mod preloaded;
-mod writers;
 
 use std::time::Duration;
 
@@ -69,8 +68,9 @@ fn never_wrong(mode: Mode, other: Mode) -> Result<()> {
         if mode != Mode::Cluster {
             until_workers_are_in_hash_ring(cluster)?;
         }
-        required_step("changed-files", || changes_of_others_are_seen(cluster, mode));
+        required_step("changed-files", || changes_of_others_are_seen(cluster));
         step("metrics", || the_dashboard_has_its_numbers(cluster, mode));
+        step("quick-overwrites", || each_overwrite_is_seen(cluster));
         required_step("new-catalogs", || catalogs_come(cluster, mode));
         step("delta-commits", || safety::delta_commits_stay(cluster));
         if mode == Mode::Cluster {
@@ -120,22 +120,23 @@ fn until_workers_are_in_hash_ring(cluster: &Cluster) -> Result<()> {
     Ok(())
 }
 
-/// The times are those of `docs/cache.md`.
-fn changes_of_others_are_seen(cluster: &Cluster, mode: Mode) -> Result<()> {
+fn changes_of_others_are_seen(cluster: &Cluster) -> Result<()> {
     let mut table = Table::new(cluster, "changing", 3, 20_000)?;
     table.check()?;
     table.is_cached()?;
-    // S3 gives times in seconds.
-    std::thread::sleep(Duration::from_secs(1));
     table.write(0, 7)?;
     table.write(3, 11)?;
     table.delete(1);
-    if mode == Mode::Cluster {
-        std::thread::sleep(Duration::from_secs(61));
-    }
+    files::until_old_enough();
     table.check()?;
     cluster.say("an overwritten, an added and a deleted file are seen");
     Ok(())
+}
+
+/// S3 gives times in seconds, so some of these versions have the same size and time.
+fn each_overwrite_is_seen(cluster: &Cluster) -> Result<()> {
+    let mut table = Table::new(cluster, "overwritten", 1, 100)?;
+    (2..30).try_for_each(|amount| table.write(0, amount).and_then(|()| table.check()))
 }
 
 fn the_dashboard_has_its_numbers(cluster: &Cluster, mode: Mode) -> Result<()> {

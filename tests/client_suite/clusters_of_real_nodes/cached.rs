@@ -23,7 +23,7 @@ fn the_second_read_of_a_large_table_comes_from_the_cache() -> Result<()> {
         cluster.up_and_query(2)?;
         step("reads", || read_twice(&cluster));
         step("large-write", || table::write_large(&cluster));
-        step("partial-listing", || table::unlisted_file_is_read(&cluster));
+        step("new-file", || table::new_file_is_read(&cluster));
         let denied = format!("s3://{}/alluxio/denied", seed::BUCKET);
         step("denied-listing", || table::denied_listing_fails(&cluster, &denied));
         step("other-regions", || regions::tables_work(&cluster, seed::BUCKET));

@@ -155,7 +155,6 @@ fn catalogs_change_while_the_cluster_runs() -> Result<()> {
         required_step("iceberg", || read_iceberg_table(&cluster));
         step("delta-commits", || safety::delta_commits_stay(&cluster));
         step("encryption", || safety::encryption_stays(&cluster));
-        step("abandoned-upload", || safety::abandoned_parts_go(&cluster));
 
         let nowhere = json!({ "mysql": { "host": "nowhere.invalid", "userName": "trino" } });
         let refused = json!({ "memory": { "properties": { "memory.nonsense": "1" } } });

@@ -56,6 +56,11 @@ fn a_bootstrap_script_that_fails_is_named_with_its_status() -> Result<()> {
 }
 
 #[test(slow)]
+fn a_guard_that_does_not_compile_is_named_with_its_input() -> Result<()> {
+    fails_with_script(super::guards::BREAK_A_GUARD, &["to do without hive-columns, set presto.disabledGuards"])
+}
+
+#[test(slow)]
 fn a_service_that_exits_fails_the_boot_at_once_with_the_end_of_its_log() -> Result<()> {
     let words = ["alluxio exited with status", "Cannot assign requested address", "the last lines of its log"];
     fails_with_input("alluxio.properties", json!({ "alluxio.master.web.bind.host": "10.0.3.250" }), &words)

@@ -24,7 +24,7 @@ fn passes() -> Result<()> {
     let mut javac = Command::new(bin.join("javac"));
     // The warnings that are left out are about the engine's jars.
     javac.args(["-Xlint:all,-path,-classfile", "-Werror", "-proc:none", "--release", "11", "-cp", &libraries, "-d"]);
-    javac.arg(classes.path()).arg("provider/node/starburst_node/system/GlueCommits.java");
+    javac.arg(classes.path()).arg("provider/node/starburst_node/guards/GlueCommits.java");
     let tests = "tests/client_suite/clusters_of_real_nodes/glue_commits";
     javac.arg(format!("{tests}/FakeGlue.java")).arg(format!("{tests}/Commits.java"));
     command::run(javac.current_dir(place::workspace()), LIMIT)?.success()?;

@@ -17,6 +17,7 @@ mod failing;
 mod failover;
 mod glue;
 mod glue_commits;
+mod guards;
 mod handover;
 mod hidden_queries;
 mod https;

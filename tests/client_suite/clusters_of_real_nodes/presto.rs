@@ -2,6 +2,7 @@
 
 mod benchmark;
 mod catalogs;
+mod guards;
 mod passwords;
 mod reads;
 
@@ -62,7 +63,7 @@ fn prestosql_from_a_package() -> Result<()> {
         cluster.act(UP)?;
         life(&cluster, Presto::Sql, || {
             step("hive-writes", || catalogs::write_and_drop(&cluster, "hive.sales"));
-            step("iceberg-writes", || catalogs::write_and_drop(&cluster, "lake.sales"));
+            step("iceberg-writes", || guards::iceberg_is_read_only(&cluster));
             step("alluxio-tables", || has_tables_in_alluxio(&cluster));
         })
     })
@@ -85,12 +86,15 @@ fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<(
     required_step("cache", || caches(cluster));
     step("other-tables", || reads::finds_other_tables(cluster));
     step("long-listing", || reads::finds_all_files(cluster));
-    if engine != Presto::Assembled {
-        step("partial-listing", || table::unlisted_file_is_read(cluster));
-    }
+    step("new-file", || table::new_file_is_read(cluster));
+    step("hive-columns", || guards::hive_columns_stay(cluster));
     step("failed-listing", || table::denied_listing_fails(cluster, "AccessDenied"));
     if engine != Presto::Sql {
         step("transactional", || reads::transactional_tables_fail(cluster));
+        step("buckets", || guards::only_own_buckets_take_rows(cluster));
+    }
+    if engine != Presto::Assembled {
+        step("table-folders", || guards::iceberg_folders_stay(cluster));
     }
     step("connect", || connects(cluster));
     own_steps();

@@ -238,6 +238,9 @@ impl S3 {
             eprintln!("S3: the bucket's policy denies {}/{} with {encryption:?}", call.bucket, call.key);
             return Err((403, "AccessDenied"));
         }
+        if starts_object && !self.store.may_write(&call.key) {
+            return Err((403, "AccessDenied"));
+        }
         let source = text::decode(header("x-amz-copy-source").trim_start_matches('/'));
         if let Some((bucket, key)) = source.split_once('/') {
             self.may(keys.instance.as_deref(), "s3:GetObject", bucket, key)?;

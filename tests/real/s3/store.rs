@@ -93,6 +93,8 @@ struct Inner {
     slow: Option<(String, Duration)>,
     /// A key prefix that cannot be listed.
     unlisted: Option<String>,
+    /// The end of a key whose next write is denied.
+    unwritable: Option<String>,
     link: Link,
     is_down: bool,
 }
@@ -182,6 +184,12 @@ impl Store {
         self.inner().buckets.entry(bucket.to_owned()).or_default().insert(key.to_owned(), object);
     }
 
+    /// Like [`Self::insert`], as if it had happened a minute ago. Trino's cache takes no Hive file that is very young.
+    pub fn insert_earlier(&self, bucket: &str, key: &str, object: Object) {
+        let object = Object { modified: Timestamp(now().0 - 60_000), ..object };
+        self.inner().buckets.entry(bucket.to_owned()).or_default().insert(key.to_owned(), object);
+    }
+
     /// Returns a path that no object has yet.
     pub(super) fn new_file(&self) -> Result<PathBuf> {
         std::fs::create_dir_all(&self.folder)?;
@@ -256,6 +264,15 @@ impl Store {
 
     pub(super) fn may_list(&self, prefix: &str) -> bool {
         self.inner().unlisted.as_ref().is_none_or(|denied| !prefix.starts_with(denied))
+    }
+
+    /// Denies the next write of a key with this end.
+    pub fn deny_next_write(&self, end: &str) {
+        self.inner().unwritable = Some(end.to_owned());
+    }
+
+    pub(super) fn may_write(&self, key: &str) -> bool {
+        self.inner().unwritable.take_if(|end| key.ends_with(end.as_str())).is_none()
     }
 
     /// Deletes an object if it exists.

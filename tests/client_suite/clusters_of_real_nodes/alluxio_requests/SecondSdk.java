@@ -1,6 +1,5 @@
 import java.net.URI;
 import java.util.Arrays;
-import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -11,15 +10,14 @@ import software.amazon.awssdk.services.s3.S3Client;
 public class SecondSdk {
     public static void main(String[] arguments) throws Exception {
         Stubs.run(() -> {
-            String interceptors = AlluxioReads.class.getName() + "\n" + AlluxioListings.class.getName();
-            Stubs.write("software/amazon/awssdk/global/handlers/execution.interceptors", interceptors);
-            inTieredCache(client(Stubs.s3, "node", "starburst-preload"));
+            Stubs.write("software/amazon/awssdk/global/handlers/execution.interceptors", AlluxioReads.class.getName());
+            onlyReadsGoToAlluxio(client(Stubs.s3, "node", "starburst-preload"));
             withSecurityMapping(client(Stubs.alluxio, "presto", "Trino"));
             return null;
         });
     }
 
-    private static void inTieredCache(S3Client s3) throws Exception {
+    private static void onlyReadsGoToAlluxio(S3Client s3) throws Exception {
         // More reads than may be open at once.
         for (int count = 0; count < 70; count++) {
             read(s3, "hot/a b+c", "alluxio");
@@ -43,11 +41,6 @@ public class SecondSdk {
     private static void withSecurityMapping(S3Client alluxio) {
         Stubs.failsWithoutWrongBytes(alluxio.getObject(get -> get.bucket("bucket").key("broken")));
         Stubs.expect("alluxio");
-        Listings.check("table/", (prefix, delimiter) -> {
-            var listing = alluxio.listObjectsV2(list -> list.bucket("bucket").prefix(prefix).delimiter(delimiter));
-            var files = listing.contents().stream().map(file -> file.key() + file.size());
-            return Stream.concat(files, listing.commonPrefixes().stream().map(folder -> folder.prefix()));
-        });
     }
 
     private static void read(S3Client s3, String key, String... servers) {

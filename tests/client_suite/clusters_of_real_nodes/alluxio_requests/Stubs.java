@@ -26,8 +26,6 @@ final class Stubs {
         alluxio = "http://127.0.0.1:" + port + "/api/v1/s3";
         System.setProperty("starburst.alluxio-port", "" + port);
         System.setProperty("starburst.preloaded-folders", write("folders", "s3://bucket/hot/\n").toString());
-        String endpoints = "endpoint=" + s3 + "\nv1-endpoint=" + s3;
-        write("starburst-root-mount.properties", "root=s3://bucket/\nregion=us-east-1\n" + endpoints);
         try {
             test.call();
             System.exit(0);
@@ -82,7 +80,7 @@ final class Stubs {
         if (!isAlluxio && (!hasNodesKey || uri.contains("denied"))) {
             send(exchange, 403, "<Error><Code>AccessDenied</Code></Error>".getBytes());
         } else if (uri.contains("prefix=")) {
-            send(exchange, 200, Listings.page(exchange.getRequestURI().getQuery(), isAlluxio).getBytes());
+            send(exchange, 200, "<ListBucketResult></ListBucketResult>".getBytes());
         } else if (isAlluxio && uri.endsWith("missing")) {
             send(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>".getBytes());
         } else if (isAlluxio && uri.endsWith("broken")) {

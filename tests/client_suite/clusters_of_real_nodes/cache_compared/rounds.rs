@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use starburst_tests::real::cluster::Cluster;
 
 use super::cost::{self, Cost};
-use super::tables::{Files, LOCAL, REMOTE, Tables, Way};
+use super::tables::{Files, LOCAL, REMOTE, THROUGH_ALLUXIO, Tables, Way};
 
 /// The catalogs of Hive and Iceberg tables.
 const FORMATS: [&str; 2] = ["hive", "lake"];
@@ -80,9 +80,10 @@ impl<'a> Bench<'a> {
         for (work, format) in shuffled(number, works.into_iter().flat_map(|work| FORMATS.map(|format| (work, format))))
         {
             let files = if work == Work::Small { &self.small } else { &self.large };
-            let table = (work != Work::Write).then(|| self.tables.with(files, format, REMOTE)).transpose()?;
+            let create = |parent| (work != Work::Write).then(|| self.tables.with(files, format, parent)).transpose();
+            let tables = BTreeMap::from([(REMOTE, create(REMOTE)?), (THROUGH_ALLUXIO, create(THROUGH_ALLUXIO)?)]);
             for way in shuffled((number, work, format), Way::CACHED.into_iter().chain([Way::Plain, Way::Local])) {
-                let (sql, runs): (String, &[Run]) = match (&table, way) {
+                let (sql, runs): (String, &[Run]) = match (&tables[way.parent()], way) {
                     // A write to local files says nothing about a cache.
                     (None, Way::Local) => continue,
                     (None, _) => (self.tables.copy_of(&self.source, format, way), &[Run::Cold]),

@@ -14,18 +14,18 @@ pub const ON_NODES: &str = "/run/volumes";
 /// The parent folders of tables: in that shared folder, and in the bucket.
 pub const LOCAL: &str = "local";
 pub const REMOTE: &str = "alluxio/bench";
+pub const THROUGH_ALLUXIO: &str = "alluxio/cluster";
 pub const S3: Link = Link { latency: Duration::from_millis(30), bytes_per_second: Some(100_000_000) };
 
 /// Lines of a bootstrap script. They copy both catalogs of the tiered cluster: without a cache, and with the settings of
 /// each other mode. So all modes run in the same JVMs, in shuffled order. Hive tables of local files need `local:` as
 /// their location, which only Trino's own metastore takes.
 pub const OTHER_CATALOGS: &str = r#"mkdir /mnt/embedded && mount -t tmpfs -o size=420M tmpfs /mnt/embedded && chown presto /mnt/embedded
-echo '{"mappings": [{"endpoint": "http://127.0.0.1:29990/api/v1/s3", "region": "us-east-1", "accessKey": "presto", "secretKey": "presto"}]}' >cluster.json
+echo -Dstarburst.preloaded-folders=/run/through-alluxio >>jvm.config
 [[ $1 == coordinator ]] || exit 0
 cd catalog
 for name in hive lake; do
-  grep -v -e fs.cache -e refresh-period $name.properties | sed s/s3.json/cluster.json/ >cluster_$name.properties
-  printf 's3.streaming.part-size=64MB\ns3.socket-timeout=10m\n' >>cluster_$name.properties
+  grep -v -e fs.cache $name.properties >cluster_$name.properties
   grep -v -e security-mapping $name.properties | sed -e s,/opt/starburst/cache,/mnt/embedded, -e 's/max-sizes=.*/max-sizes=205MB/' >embedded_$name.properties
   grep -v fs.cache embedded_$name.properties >plain_$name.properties
   printf 'fs.local.enabled=true\nlocal.location=/\n' >>plain_$name.properties
@@ -35,14 +35,14 @@ printf 'hive.metastore=file\nhive.metastore.catalog.dir=local:///run/volumes/loc
 echo iceberg.add-files-procedure.enabled=true >>plain_lake.properties
 "#;
 
-/// Starts the S3 proxy of `cluster.json` on a node. The node's own proxy checks S3 on each request, and that of the mode
-/// `cluster` does not.
-pub const START_CLUSTER_PROXY: &str = "import sys
+/// Makes a worker read all of [`THROUGH_ALLUXIO`] as the mode `cluster` reads its root mount. It takes that location.
+pub const ROUTE_TO_ALLUXIO: &str = "import os, sys
 sys.path.append('/opt/starburst')
-from starburst_node.system import alluxio, machine, waiting
-if not alluxio.proxy_answers(29990):
-    machine.start('cluster-proxy', 'presto', alluxio.command(384, '-Dalluxio.proxy.web.port=29990', 'alluxio.proxy.AlluxioProxy'))
-    waiting.until(lambda: alluxio.proxy_answers(29990), 120, 'the second proxy does not answer')
+from starburst_node import paths
+from starburst_node.system import machine
+loop = f'cd /run; while sleep 0.5; do echo {sys.argv[1]}/ | cat - {paths.PRELOADED} >next; mv next through-alluxio; done'
+if not os.path.exists('/run/through-alluxio'):
+    machine.start('through-alluxio', 'root', ['/bin/bash', '-c', loop])
 ";
 
 /// The route by which Trino reads the files.
@@ -57,6 +57,11 @@ pub enum Way {
 
 impl Way {
     pub const CACHED: [Self; 3] = [Self::Tiered, Self::Cluster, Self::Embedded];
+
+    /// Returns the parent folder of the tables that this way reads in S3.
+    pub fn parent(self) -> &'static str {
+        if self == Self::Cluster { THROUGH_ALLUXIO } else { REMOTE }
+    }
 
     /// Returns the full name of a table in the catalog of this way.
     pub fn table(self, format: &str, name: &str) -> String {
@@ -143,7 +148,7 @@ impl<'a> Tables<'a> {
                 std::fs::create_dir_all(path.parent().context("a folder")?)?;
                 std::fs::hard_link(&files.object.file.path, path)?;
             } else {
-                self.cluster.world.s3.store().insert(BUCKET, &key, files.object.clone());
+                self.cluster.world.s3.store().insert_earlier(BUCKET, &key, files.object.clone());
             }
         }
         let plain = way.table(format, &table);

@@ -1,6 +1,8 @@
 //! All 22 queries of TPC-H on Iceberg tables: through the default cache, without a cache, and from local files. The
 //! queries and their answers for the scale `tiny` are those of the jar `io.trino.tpch:tpch`. A measurement adds scale 1.
 
+mod workarounds;
+
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::time::Duration;
@@ -17,7 +19,7 @@ use starburst_tests::real::unpacked::Unpacked;
 use starburst_tests::real::{Cluster, Options};
 use zip::ZipArchive;
 
-use super::super::steps::step;
+use super::super::steps::{required_step, step};
 use super::super::{is_measuring, on_real_nodes};
 use super::cost::{self, Cost};
 use super::rounds::shuffled;
@@ -59,7 +61,9 @@ fn all_queries() -> Result<()> {
         step("answers", || check_answers(cluster, &queries));
         step("lengths", || check_lengths(cluster));
         if is_measuring() {
+            required_step("tables", || create_tables(cluster, "sf1"));
             step("scale-1", || measure(cluster, &queries));
+            step("workarounds", || workarounds::measure(cluster, &queries));
         }
         cluster.world.end().map(drop)
     })
@@ -162,7 +166,6 @@ fn is_row(row: &Value, line: &str) -> bool {
 
 /// The first round fills the cache, and warms up the JIT compilers.
 fn measure(cluster: &Cluster, queries: &[Query]) -> Result<()> {
-    create_tables(cluster, "sf1")?;
     println!("TPC-H at scale 1              seconds  CPU s  requests     MB  time / no cache  time / local files");
     for round in 0..=WARM_ROUNDS {
         let mut costs = BTreeMap::<Way, Vec<Cost>>::new();

@@ -17,6 +17,11 @@ pub fn bytes_of(lines: u64) -> u64 {
     lines * LINE
 }
 
+/// Trino's cache takes no Hive file that is younger.
+pub fn until_old_enough() {
+    std::thread::sleep(Duration::from_secs(3));
+}
+
 /// Returns the bytes that S3 sends for a step.
 pub fn fetched_by(cluster: &Cluster, step: impl FnOnce() -> Result<()>) -> Result<u64> {
     let sent = || {
@@ -42,7 +47,7 @@ impl<'a> Table<'a> {
         let store = cluster.world.s3.store();
         let first = store.put(BUCKET, &table.key(0), table.text(1).as_bytes())?;
         for file in 0..files {
-            store.insert(BUCKET, &table.key(file), first.clone());
+            store.insert_earlier(BUCKET, &table.key(file), first.clone());
             table.amounts.insert(file, 1);
         }
         cluster.query(&format!(

@@ -109,29 +109,3 @@ pub fn encryption_stays(cluster: &Cluster) -> Result<()> {
     ensure!(files > 0 && encrypted >= files, "{encrypted} of {files} files are encrypted");
     Ok(())
 }
-
-/// A worker abandons a multipart upload. The coordinator removes the part once it is old enough.
-pub fn abandoned_parts_go(cluster: &Cluster) -> Result<()> {
-    let on = |role: &str, steps: &str| {
-        cluster.world.on(&cluster.nodes(role).pop().context("a node")?, "bash", &["-ec", steps])
-    };
-    let bucket = seed::BUCKET;
-    let begin = format!(
-        "ask() {{ curl -sSf -H 'Authorization: AWS4-HMAC-SHA256 Credential=presto/' -H 'Content-Type: application/octet-stream' \"$@\"; }}
-        file=http://127.0.0.1:39999/api/v1/s3/{bucket}/alluxio/lake/abandoned
-        id=$(ask -X POST \"$file?uploads\" | grep -oP '<UploadId>\\K[^<]*')
-        ask -X PUT -d part \"$file?partNumber=1&uploadId=$id\" >/dev/null
-        printf %s \"$id\""
-    );
-    let part = format!("alluxio/lake/abandoned_{}/1", on("worker", &begin)?.trim());
-    for (age, stays) in [(86_400, true), (0, false)] {
-        let output = on(
-            "coordinator",
-            &format!(
-                "cd /opt/starburst; python3 -c 'from starburst_node.system import alluxio\nalluxio.abort_uploads(\"{bucket}\", {age})'"
-            ),
-        )?;
-        ensure!(cluster.world.s3.store().get(bucket, &part).is_some() == stays, "after {age} seconds: {output}");
-    }
-    Ok(())
-}

@@ -48,6 +48,7 @@ enum Step {
     Run(String),
     Rows { sql: String, rows: Value },
     Shows { sql: String, shows: String },
+    Fails { sql: String, fails: String },
     Keep { keep: String },
     File { file: String, text: String },
     Deleted { deleted: String },
@@ -104,6 +105,10 @@ impl Case<'_> {
                 Step::Shows { sql, shows } => {
                     let found = run(sql, &kept)?.to_string();
                     ensure!(found.contains(shows), "{sql}: {shows} is not in {found}");
+                }
+                Step::Fails { sql, fails } => {
+                    let error = run(sql, &kept).err().with_context(|| format!("{sql} succeeds"))?.to_string();
+                    ensure!(error.replace(sql, "").contains(fails), "{fails} is not in {error}");
                 }
                 Step::Keep { keep } => kept = run(keep, &kept)?[0][0].as_str().context("a text")?.to_owned(),
                 Step::File { file, text } => cluster.world.put(BUCKET, &format!("{folder}/{file}"), text.as_bytes())?,

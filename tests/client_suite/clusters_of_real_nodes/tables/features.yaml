@@ -3,6 +3,7 @@
 # A step is a statement, or one of:
 #   sql, rows    the exact result
 #   sql, shows   a part of the result, as JSON
+#   sql, fails   a part of the error
 #   keep         a query whose text replaces @kept in later steps
 #   file, text   a file that another program writes to @folder, the schema's location
 #   deleted      a file that must be gone from there
@@ -43,6 +44,16 @@ schema:
       - CREATE OR REPLACE TABLE t AS SELECT true AS flag
       - sql: SELECT * FROM t
         rows: [[true]]
+  - name: take another folder
+    connectors: [iceberg, delta]
+    steps:
+      - CREATE TABLE t WITH (location = '@folder/t') AS SELECT 1 AS id
+      - sql: CREATE OR REPLACE TABLE u WITH (location = '@folder/t') AS SELECT 2 AS id
+        fails: location
+      - sql: CREATE OR REPLACE TABLE u (name varchar) WITH (location = '@folder/t')
+        fails: CREATE OR REPLACE
+      - sql: SELECT * FROM t
+        rows: [[1]]
   - name: rename a table
     connectors: [iceberg]
     steps: &rename
@@ -75,7 +86,7 @@ schema:
       - ALTER SCHEMA @schema RENAME TO @schema_2
       - sql: SHOW SCHEMAS LIKE '@schema'
         rows: []
-  - name: add, rename and drop columns
+  - name: add and rename columns
     connectors: [hive]
     steps:
       - CREATE TABLE t AS SELECT 1 AS id, 'a' AS name
@@ -83,11 +94,10 @@ schema:
       - ALTER TABLE t RENAME COLUMN name TO label
       - sql: SELECT id, label, day FROM t
         rows: [[1, a, null]]
-      - ALTER TABLE t DROP COLUMN day
-      - sql: SELECT * FROM t
-        rows: [[1, a]]
+      - sql: ALTER TABLE t DROP COLUMN label
+        fails: would be misread
   - name: drop a middle column
-    connectors: [hive, iceberg]
+    connectors: [iceberg]
     steps:
       - CREATE TABLE t WITH (format = 'PARQUET') AS SELECT 1 AS id, 'a' AS name, DATE '2026-01-02' AS day
       - ALTER TABLE t DROP COLUMN name
@@ -416,10 +426,19 @@ data:
   - name: deletion vectors
     connectors: [delta]
     steps:
-      - CREATE TABLE t (id) WITH (deletion_vectors_enabled = true) AS VALUES 1, 2
-      - DELETE FROM t WHERE id = 1
-      - sql: SELECT * FROM t
-        rows: [[2]]
+      - sql: CREATE TABLE t (id) WITH (deletion_vectors_enabled = true) AS VALUES 1, 2
+        fails: deletion vectors
+      - file: u/_delta_log/00000000000000000000.json
+        text: |
+          {"protocol": {"minReaderVersion": 3, "minWriterVersion": 7, "readerFeatures": ["deletionVectors"], "writerFeatures": ["deletionVectors"]}}
+          {"metaData": {"id": "1", "format": {"provider": "parquet", "options": {}}, "schemaString": "{\"type\": \"struct\", \"fields\": [{\"name\": \"id\", \"type\": \"long\", \"nullable\": true, \"metadata\": {}}]}", "partitionColumns": [], "configuration": {}}}
+      - CALL system.register_table('@schema', 'u', '@folder/u')
+      - sql: SELECT count(*) FROM u
+        rows: [[0]]
+      - sql: INSERT INTO u VALUES 1
+        fails: deletion vectors
+      - sql: DELETE FROM u WHERE id = 1
+        fails: deletion vectors
   - name: statistics in files
     connectors: [iceberg, delta]
     steps:
