@@ -98,7 +98,8 @@ fn a_stack_policy_may_refuse_the_update() -> Result<()> {
 #[test]
 fn an_unknown_value_has_no_change_set() -> Result<()> {
     let before = Program::default().with("stack.preview", "changeSet");
-    let after = unknown("presto.packageUri", before.with("presto.packageUri", "s3://analytics-data/a.tar.gz"));
+    let after =
+        unknown("presto.packageUri", before.with("presto.packageUri", "s3://analytics-data/trino-server-483.tar.gz"));
     announces(&before, &after, &["no change set was created, because a value is unknown"])
 }
 

@@ -55,7 +55,8 @@ async fn the_preview_names_folders_that_are_absent_or_do_not_fit() -> Result<()>
     assert!(!preview.contains("writes to them are slower"), "{preview}");
     ensure!(!preview.contains("`first`") && !preview.contains("`third`"), "{preview}");
     let in_cluster = with(preloading(&["first"]), "/alluxio/mode", json!("cluster"));
-    says(&both.previewed(&in_cluster).await?, &["up to a minute late"])
+    says(&both.previewed(&in_cluster).await?, &["visible at once"])?;
+    says(&both.previewed(&with(in_cluster, "/stack/templateVersion", json!("6"))).await?, &["up to a minute late"])
 }
 
 #[tokio::test]

@@ -153,8 +153,10 @@ fn all_nodes_must_agree_on_checksums() -> Result<()> {
 #[test]
 fn all_nodes_must_agree_on_compression_and_the_regex_library() -> Result<()> {
     let (trino, prestodb) = (Program::default(), Program::default().with("presto.distribution", "prestodb"));
+    let oldest = prestodb.with("presto.release", "0.287").with("alluxio.mode", "cluster");
     for (program, name, value) in [
-        (&prestodb, "exchange.compression-enabled", "true"),
+        (&oldest, "exchange.compression-enabled", "true"),
+        (&prestodb, "exchange.compression-codec", "ZSTD"),
         (&trino, "exchange.compression-codec", "ZSTD"),
         (&trino, "retry-policy", "TASK"),
         (&trino, "regex-library", "RE2J"),

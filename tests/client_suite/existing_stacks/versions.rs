@@ -154,7 +154,7 @@ async fn a_version_that_this_plugin_does_not_know_is_kept_with_its_parameters() 
 
 /// Expected preview lines for the upgrade from version 1 to the newest.
 const FORESEEN: &[&str] = &[
-    "the bundled template goes from version 1 to version 6; for this cluster that changes:",
+    "the bundled template goes from version 1 to version 7; for this cluster that changes:",
     "CoordinatorsMissing (AWS::CloudWatch::Alarm): ComparisonOperator, Dimensions, MetricName, Namespace, OKActions",
     "WorkersMissing (AWS::CloudWatch::Alarm): ComparisonOperator, Dimensions, MetricName, Metrics, Namespace, OKActions",
 ];
@@ -198,7 +198,7 @@ fn by_pulumi() -> Result<()> {
     has_newest(world(&backend)?, &name)?;
     project.preview(&["--expect-no-changes"])?.success()?;
     write("        templateVersion: \"1\"\n")?;
-    says(&project.preview(&["--diff"])?.success()?.text(), &["goes from version 6 to version 1"])?;
+    says(&project.preview(&["--diff"])?.success()?.text(), &["goes from version 7 to version 1"])?;
     project.up()?.success()?;
     assert_eq!(definitions(world(&backend)?, &name)?, version(1)?);
     project.destroy()?.success()?;
@@ -226,7 +226,7 @@ fn by_terraform(client: Client) -> Result<()> {
     project.apply(&["saved"])?.success()?;
     has_newest(world(&backend)?, &name)?;
     write("    template_version = \"1\"\n")?;
-    says(&project.plan(&[])?.success()?.text(), &["goes from version 6 to version 1"])?;
+    says(&project.plan(&[])?.success()?.text(), &["goes from version 7 to version 1"])?;
     project.apply(&[])?.success()?;
     assert_eq!(definitions(world(&backend)?, &name)?, version(1)?);
     project.destroy()?.success()?;

@@ -212,13 +212,14 @@ pub static ROWS: &[Row] = &[
     Row::new("presto.disabledGuards", r#"["optimizer-rules"]"#, r#"["cache-keys", "optimizer-rules"]"#),
     Row::new("presto.release", r#""0.296""#, r#""0.298.1""#).with(r#"{"presto": {"distribution": "prestodb"}}"#),
     Row::new("presto.version", "483", "484"),
-    Row::new("presto.packageUri", r#""s3://analytics-data/a.tar.gz""#, r#""s3://analytics-data/b.tar.gz""#),
+    Row::new("presto.packageUri", r#""s3://analytics-data/a.tar.gz""#, r#""s3://analytics-data/b.tar.gz""#)
+        .with(r#"{"alluxio": {"mode": "tiered"}}"#),
     Row::new(
         "presto.packageSha256",
         r#""0000000000000000000000000000000000000000000000000000000000000000""#,
         r#""1111111111111111111111111111111111111111111111111111111111111111""#,
     )
-    .with(r#"{"presto": {"packageUri": "s3://analytics-data/a.tar.gz"}}"#),
+    .with(r#"{"presto": {"packageUri": "s3://analytics-data/a.tar.gz"}, "alluxio": {"mode": "tiered"}}"#),
     Row::new("alluxio.mode", r#""embedded""#, r#""cluster""#),
     Row::new("alluxio.s3RootMount", r#""s3://analytics-data/alluxio""#, r#""s3://analytics-data/other""#),
     Row::new("alluxio.preload", r#"["sales/orders"]"#, r#"["sales/orders", "sales/customers"]"#),

@@ -20,7 +20,7 @@ async fn the_same_program_in_another_spelling_touches_nothing() -> Result<()> {
         &json!({
             "ec2": { "workerInstanceType": "r5.4xlarge", "instanceProfile": "analytics-nodes",
                 "rollingUpdate": { "bootTimeout": "20m", "maxBatchSize": "2" } },
-            "presto": { "packageUri": "s3://analytics-data/a.tar.gz", "packageSha256": digest,
+            "presto": { "packageUri": "s3://analytics-data/trino-server-483.tar.gz", "packageSha256": digest,
                 "allowExternalAccessOnHttp": true, "externalAccessCidrs": ["203.0.113.0/24"] },
             "stack": { "tags": { "cost": "4200" } },
         }),
