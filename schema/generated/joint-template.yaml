@@ -1341,7 +1341,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 3ed4951ce7e8c36ed6b46bdd62a2427dbdb338addd83f539076adf8a5679ff52 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 9d78da5121948f63389aecf7056d8eb02309fced00385b21bddf988a15f38b71 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5308,9 +5308,16 @@ Resources:
 
             wraps_plugin: bool = False
 
+            copy_of: str = ""
+
+            @property
+            def source(self):
+                original = self.copy_of or self.name
+                return java.source(original).replace(original, self.name)
+
             @property
             def replaced_class(self):
-                package = re.match(r"package (\S+);", java.source(self.name))
+                package = re.match(r"package (\S+);", self.source)
                 return f"{package[1].replace('.', '/')}/{self.name}.class" if package else ""
 
 
@@ -5365,7 +5372,7 @@ Resources:
             if not extensions:
                 return {}
             jars: dict[Path, dict[str, bytes]] = defaultdict(dict)
-            sources = {one.name: java.source(one.name) for one in extensions}
+            sources = {one.name: one.source for one in extensions}
             services = f"META-INF/services/{engine.spi}.Plugin"
             for folder in {one.folder for one in extensions if one.wraps_plugin}:
                 for jar, listed in _jars_with(folder, services).items():
@@ -5432,6 +5439,8 @@ Resources:
 
         OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi")}
 
+        EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
+
 
         def extensions(settings, engine):
             for guard, name in engine.guards():
@@ -5440,7 +5449,9 @@ Resources:
                 if name in OF_PLUGINS:
                     yield from (Extension(name, folder, guard) for folder in _plugins(OF_PLUGINS[name]))
                 elif name not in OF_SDK and name not in OF_CONNECTORS:
-                    yield Extension(name, paths.TRINO / "lib", guard)
+                    yield Extension(
+                        name, paths.TRINO / "lib", guard, copy_of="DisabledRule" if name in EXPRESSION_RULES else ""
+                    )
                 elif settings.role == "coordinator" and name in OF_SDK:
                     for folder in _plugins(OF_SDK[name]):
                         yield Extension(name, folder, guard, resources={HANDLERS: f"{name}\n"})
@@ -7841,12 +7852,9 @@ Resources:
 
             @staticmethod
             def archive(release):
-
-                [(uri, sha256)] = tables.rows("prestodb")
-                name = f"presto-server-{release}.tar.gz"
-                if release and not uri.endswith(f"/{name}"):
-                    uri, sha256 = f"{PRESTODB_DOWNLOADS}/{release}/{name}", ""
-                return Download("presto.release", uri, sha256)
+                known = dict(tables.rows("prestodb"))
+                uri = f"{PRESTODB_DOWNLOADS}/{release}/presto-server-{release}.tar.gz" if release else next(iter(known))
+                return Download("presto.release", uri, known.get(uri, ""))
 
             def jvm_options(self):
                 return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
@@ -8180,19 +8188,37 @@ Resources:
         EOF
         cat >starburst_node/guards/DeletionVectors.java <<'EOF'
         import io.trino.spi.connector.*;
+        import java.util.Map;
         import java.util.Optional;
+
+
+
 
 
         final class DeletionVectors extends Guard {
             DeletionVectors() {
-                super("createTable", "beginCreateTable", "beginInsert", "beginMerge", "executeDelete", "truncateTable", "getTableHandleForExecute");
+                super("createTable", "beginCreateTable", "beginInsert", "beginMerge", "executeDelete", "truncateTable",
+                        "getTableHandleForExecute", "getTableProperties");
             }
 
             @Override
             void check(Call call) throws Throwable {
-                if (writesDeletionVectors(call)) {
+                if (call.name().equals("getTableProperties")) {
+                    checkRead(call.argument(ConnectorTableHandle.class));
+                } else if (writesDeletionVectors(call)) {
                     throw refusal("This release of Trino can lose or double rows when it writes a Delta Lake table with deletion "
                             + "vectors. Use a table without them, another engine, or Trino 484");
+                }
+            }
+
+            private static void checkRead(ConnectorTableHandle table) throws Throwable {
+                if (!hasThem(table)) {
+                    return;
+                }
+                var configuration = (Map<?, ?>) Call.ask(Call.ask(table, "getMetadataEntry"), "getConfiguration");
+                if (!Boolean.parseBoolean((String) configuration.get("delta.enableDeletionVectors"))) {
+                    throw refusal("This release of Trino can return deleted rows of a Delta Lake table that has deletion vectors "
+                            + "without delta.enableDeletionVectors. Set that property or drop the feature with another engine, or use Trino 484");
                 }
             }
 
@@ -8210,6 +8236,36 @@ Resources:
             private static boolean hasThem(ConnectorTableHandle table) throws Throwable {
                 return table != null && table.getClass().getName().endsWith(".DeltaLakeTableHandle")
                         && (Boolean) Call.ask(Call.ask(table, "getProtocolEntry"), "readerFeaturesContains", "deletionVectors");
+            }
+        }
+        EOF
+        cat >starburst_node/guards/DisabledRule.java <<'EOF'
+        package io.trino.sql.ir.optimizer.rule;
+
+        import io.trino.Session;
+        import io.trino.sql.PlannerContext;
+        import io.trino.sql.ir.Expression;
+        import io.trino.sql.ir.optimizer.IrOptimizerRule;
+        import io.trino.sql.planner.Symbol;
+        import io.trino.sql.planner.SymbolAllocator;
+        import java.util.Map;
+        import java.util.Optional;
+
+
+
+
+
+        public class DisabledRule implements IrOptimizerRule {
+            public DisabledRule() {}
+
+            public DisabledRule(PlannerContext context) {}
+
+            public Optional<Expression> apply(Expression expression, Session session, Map<Symbol, Expression> bindings) {
+                return Optional.empty();
+            }
+
+            public Optional<Expression> apply(Expression expression, Session session, SymbolAllocator symbols, Map<Symbol, Expression> bindings) {
+                return Optional.empty();
             }
         }
         EOF
@@ -8421,6 +8477,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/guards/HiveBuckets.java <<'EOF'
         import com.facebook.presto.common.predicate.TupleDomain;
         import com.facebook.presto.spi.*;
@@ -8461,10 +8521,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/guards/HiveColumns.java <<'EOF'
         import java.util.Collection;
         import java.util.Map;
@@ -8587,36 +8643,6 @@ Resources:
             @Override
             public Result apply(JoinNode join, Captures captures, Context context) {
                 return Result.empty();
-            }
-        }
-        EOF
-        cat >starburst_node/guards/SimplifyContinuousInValues.java <<'EOF'
-        package io.trino.sql.ir.optimizer.rule;
-
-        import io.trino.Session;
-        import io.trino.sql.PlannerContext;
-        import io.trino.sql.ir.Expression;
-        import io.trino.sql.ir.optimizer.IrOptimizerRule;
-        import io.trino.sql.planner.Symbol;
-        import io.trino.sql.planner.SymbolAllocator;
-        import java.util.Map;
-        import java.util.Optional;
-
-
-
-
-
-        public class SimplifyContinuousInValues implements IrOptimizerRule {
-            public SimplifyContinuousInValues() {}
-
-            public SimplifyContinuousInValues(PlannerContext context) {}
-
-            public Optional<Expression> apply(Expression expression, Session session, Map<Symbol, Expression> bindings) {
-                return Optional.empty();
-            }
-
-            public Optional<Expression> apply(Expression expression, Session session, SymbolAllocator symbols, Map<Symbol, Expression> bindings) {
-                return Optional.empty();
             }
         }
         EOF
@@ -9307,7 +9333,9 @@ Resources:
         # `PRE_AGGREGATE` is slower, and `SINGLE_STEP` keeps all values of a group on one worker.
         server optimizer.distinct-aggregations-strategy=MARK_DISTINCT 29095 trino:454-483
         server optimizer.push-aggregation-through-outer-join=false 30989 trino:0-483
-        iceberg,lakehouse iceberg.incremental-refresh-enabled=false 30990,31257 trino:453-483
+        iceberg,lakehouse iceberg.incremental-refresh-enabled=false 30990,31257 trino:451-483
+        # Threads share one buffer for the hash of a decimal, so rows reach the wrong bucket's worker.
+        iceberg,lakehouse iceberg.bucket-execution=false 31457 trino:481-483
         hive,delta_lake,hudi,lakehouse parquet.use-column-index=false 30906 trino:400-483
         # Trino keeps a table's snapshot even if another program has created the table again.
         delta_lake,lakehouse delta.metadata.cache-ttl=0s 13737 trino:400-
@@ -9319,6 +9347,8 @@ Resources:
 
         cache-keys CacheFileSystemFactory 29184 trino:440-483
         optimizer-rules SimplifyContinuousInValues 31068 trino:452-483
+        optimizer-rules RemoveRedundantSwitchClauses 31065,31081 trino:450-481
+        optimizer-rules RemoveRedundantMatchClauses 31065,31081 trino:482-483
         optimizer-rules ReplaceRedundantJoinWithSource 30988 trino:400-483
         hive-columns HiveColumns - trino prestodb prestosql
         table-folders TableFolders - trino:440-
@@ -10831,7 +10861,7 @@ Resources:
         from __future__ import annotations
 
         from starburst_node import engines, tables
-        from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
+        from starburst_node.constants import TRINO_DOWNLOADS
         from starburst_node.engines.base import Engine
         from starburst_node.facts import Download
         from starburst_node.settings import TrinoSettings
@@ -10868,13 +10898,7 @@ Resources:
 
 
         def _archive_of_release(settings):
-            if settings.distribution != "prestodb":
-                return None
-            known = pinned("prestodb", "presto.release")
-            if not settings.release:
-                return known[0]
-            uri = f"{PRESTODB_DOWNLOADS}/{settings.release}/presto-server-{settings.release}.tar.gz"
-            return next((one for one in known if one.uri == uri), Download("presto.release", uri, ""))
+            return engines.class_of(settings.distribution).archive(settings.release)
 
 
         def alluxio_package(settings):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from starburst_node import engines, tables
-from starburst_node.constants import PRESTODB_DOWNLOADS, TRINO_DOWNLOADS
+from starburst_node.constants import TRINO_DOWNLOADS
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Download
 from starburst_node.settings import TrinoSettings
@@ -40,13 +40,7 @@ def is_trino_package_chosen(settings: TrinoSettings) -> bool:
 
 
 def _archive_of_release(settings: TrinoSettings) -> Download | None:
-    if settings.distribution != "prestodb":
-        return None
-    known = pinned("prestodb", "presto.release")
-    if not settings.release:
-        return known[0]
-    uri = f"{PRESTODB_DOWNLOADS}/{settings.release}/presto-server-{settings.release}.tar.gz"
-    return next((one for one in known if one.uri == uri), Download("presto.release", uri, ""))
+    return engines.class_of(settings.distribution).archive(settings.release)
 
 
 def alluxio_package(settings: TrinoSettings) -> Download:

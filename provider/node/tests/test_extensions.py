@@ -21,6 +21,7 @@ TRINO = releases.trino(483)
 CACHE = "io/trino/filesystem/cache/CacheFileSystemFactory.class"
 RULES = (
     "io/trino/sql/ir/optimizer/rule/SimplifyContinuousInValues.class",
+    "io/trino/sql/ir/optimizer/rule/RemoveRedundantMatchClauses.class",
     "io/trino/sql/planner/iterative/rule/ReplaceRedundantJoinWithSource.class",
 )
 SERVICES = "META-INF/services/{}.Plugin"
@@ -39,7 +40,8 @@ class WithPackage(OnNode):
     def compile(self, _, __, sources):
         if self.broken & sources.keys():
             raise NodeError("1 error")
-        paths = (extensions.Extension(name, self.root).replaced_class or f"{name}.class" for name in sources)
+        declared = (re.search(r"(?ms)(?:package (\S+);.*?)?^[a-z ]*class (\w+)", text) for text in sources.values())
+        paths = ("/".join(filter(None, found.groups())).replace(".", "/") + ".class" for found in declared)
         return dict.fromkeys(paths, b"new")
 
     def unpack(self, engine):
@@ -87,7 +89,7 @@ class Placement(WithPackage):
                 for plugin in ("hive", "iceberg", "delta-lake"):
                     self.assertEqual(self.entry(f"plugin/{plugin}/trino-filesystem-483.jar", CACHE), "new")
                 with zipfile.ZipFile(self.root / "lib/io.trino_trino-main-483.jar") as jar:
-                    self.assertEqual(sorted(map(jar.read, jar.infolist())), [b"new", b"new", b"old"])
+                    self.assertEqual(sorted(map(jar.read, jar.infolist())), [b"new"] * len(RULES) + [b"old"])
                 self.assertEqual(self.entry("shared.jar", CACHE), "old")
 
     def test_coordinators_guard_each_connector(self):
@@ -207,7 +209,7 @@ class Boot(OnNode):
 
     def test_the_input_knows_every_guard(self):
         fields = (PROJECT / "schema/src/fields/presto.rs").read_text()
-        of_input = set(re.findall(r'"([\w-]+)"', fields.partition("const GUARDS")[2].partition("];")[0]))
+        of_input = set(re.findall(r'"([\w-]+)"', fields.partition("const GUARD_RISKS")[2].partition("];")[0]))
         program = "".join(map(files.read, (PROJECT / "provider/node/starburst_node").rglob("*.py")))
         in_code = set(re.findall(r'has_guard\("([\w-]+)"\)', program))
         self.assertEqual({row[0] for row in tables.rows("workarounds") if "=" not in row[1]} | in_code, of_input)

@@ -48,10 +48,17 @@ class Extension:
     resources: Mapping[str, str] = field(default_factory=dict)
     # Whether the folder's connectors must be wrapped by `Guards.java`.
     wraps_plugin: bool = False
+    # The class whose source it has, under its own name.
+    copy_of: str = ""
+
+    @property
+    def source(self) -> str:
+        original = self.copy_of or self.name
+        return java.source(original).replace(original, self.name)
 
     @property
     def replaced_class(self) -> str:
-        package = re.match(r"package (\S+);", java.source(self.name))
+        package = re.match(r"package (\S+);", self.source)
         return f"{package[1].replace('.', '/')}/{self.name}.class" if package else ""
 
 
@@ -106,7 +113,7 @@ def _build(engine: Engine, extensions: Sequence[Extension]) -> dict[Path, dict[s
     if not extensions:
         return {}
     jars: dict[Path, dict[str, bytes]] = defaultdict(dict)
-    sources = {one.name: java.source(one.name) for one in extensions}
+    sources = {one.name: one.source for one in extensions}
     services = f"META-INF/services/{engine.spi}.Plugin"
     for folder in {one.folder for one in extensions if one.wraps_plugin}:
         for jar, listed in _jars_with(folder, services).items():

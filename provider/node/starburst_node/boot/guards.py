@@ -23,8 +23,10 @@ OF_CONNECTORS = {
 }
 # Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
 OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
-# Replacements for classes of plugins, on all nodes. The remaining guards replace classes of the server.
+# Replacements for classes of plugins, on all nodes.
 OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi")}
+# The remaining guards replace classes of the server, and these with `DisabledRule.java`.
+EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
 
 
 def extensions(settings: TrinoSettings, engine: Engine) -> Iterator[Extension]:
@@ -34,7 +36,9 @@ def extensions(settings: TrinoSettings, engine: Engine) -> Iterator[Extension]:
         if name in OF_PLUGINS:
             yield from (Extension(name, folder, guard) for folder in _plugins(OF_PLUGINS[name]))
         elif name not in OF_SDK and name not in OF_CONNECTORS:
-            yield Extension(name, paths.TRINO / "lib", guard)
+            yield Extension(
+                name, paths.TRINO / "lib", guard, copy_of="DisabledRule" if name in EXPRESSION_RULES else ""
+            )
         elif settings.role == "coordinator" and name in OF_SDK:
             for folder in _plugins(OF_SDK[name]):
                 yield Extension(name, folder, guard, resources={HANDLERS: f"{name}\n"})

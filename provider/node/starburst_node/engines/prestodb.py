@@ -36,12 +36,9 @@ class PrestoDbEngine(Engine):
 
     @staticmethod
     def archive(release: str) -> Download:
-        """Only the default release has a known checksum."""
-        [(uri, sha256)] = tables.rows("prestodb")
-        name = f"presto-server-{release}.tar.gz"
-        if release and not uri.endswith(f"/{name}"):
-            uri, sha256 = f"{PRESTODB_DOWNLOADS}/{release}/{name}", ""
-        return Download("presto.release", uri, sha256)
+        known = dict(tables.rows("prestodb"))
+        uri = f"{PRESTODB_DOWNLOADS}/{release}/presto-server-{release}.tar.gz" if release else next(iter(known))
+        return Download("presto.release", uri, known.get(uri, ""))
 
     def jvm_options(self) -> list[str]:
         return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []

@@ -328,6 +328,12 @@ schema:
         rows: [[1, c]]
 
 data:
+  - name: a CASE whose operand is NULL
+    connectors: [delta]
+    steps:
+      - CREATE TABLE t (x) AS VALUES NULL, 1
+      - sql: SELECT CASE x WHEN x THEN 1 ELSE 2 END FROM t ORDER BY 1
+        rows: [[1], [2]]
   - name: types
     connectors: [hive, iceberg, delta]
     steps:
@@ -431,7 +437,7 @@ data:
       - file: u/_delta_log/00000000000000000000.json
         text: |
           {"protocol": {"minReaderVersion": 3, "minWriterVersion": 7, "readerFeatures": ["deletionVectors"], "writerFeatures": ["deletionVectors"]}}
-          {"metaData": {"id": "1", "format": {"provider": "parquet", "options": {}}, "schemaString": "{\"type\": \"struct\", \"fields\": [{\"name\": \"id\", \"type\": \"long\", \"nullable\": true, \"metadata\": {}}]}", "partitionColumns": [], "configuration": {}}}
+          {"metaData": {"id": "1", "format": {"provider": "parquet", "options": {}}, "schemaString": "{\"type\": \"struct\", \"fields\": [{\"name\": \"id\", \"type\": \"long\", \"nullable\": true, \"metadata\": {}}]}", "partitionColumns": [], "configuration": {"delta.enableDeletionVectors": "true"}}}
       - CALL system.register_table('@schema', 'u', '@folder/u')
       - sql: SELECT count(*) FROM u
         rows: [[0]]
@@ -439,6 +445,13 @@ data:
         fails: deletion vectors
       - sql: DELETE FROM u WHERE id = 1
         fails: deletion vectors
+      - file: v/_delta_log/00000000000000000000.json
+        text: |
+          {"protocol": {"minReaderVersion": 3, "minWriterVersion": 7, "readerFeatures": ["deletionVectors"], "writerFeatures": ["deletionVectors"]}}
+          {"metaData": {"id": "1", "format": {"provider": "parquet", "options": {}}, "schemaString": "{\"type\": \"struct\", \"fields\": [{\"name\": \"id\", \"type\": \"long\", \"nullable\": true, \"metadata\": {}}]}", "partitionColumns": [], "configuration": {}}}
+      - CALL system.register_table('@schema', 'v', '@folder/v')
+      - sql: SELECT id FROM v
+        fails: can return deleted rows
   - name: statistics in files
     connectors: [iceberg, delta]
     steps:

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Switches off Trino's rule of this name, which makes `k IN (NULL, 2, 3)` true where k is NULL. Each release uses one of
- * the constructors, and one of the methods.
+ * Takes the name of one of Trino's rules for expressions, and does nothing. Each release uses one of the constructors, and
+ * one of the methods.
  */
-public class SimplifyContinuousInValues implements IrOptimizerRule {
-    public SimplifyContinuousInValues() {}
+public class DisabledRule implements IrOptimizerRule {
+    public DisabledRule() {}
 
-    public SimplifyContinuousInValues(PlannerContext context) {}
+    public DisabledRule(PlannerContext context) {}
 
     public Optional<Expression> apply(Expression expression, Session session, Map<Symbol, Expression> bindings) {
         return Optional.empty();
