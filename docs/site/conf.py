@@ -38,6 +38,7 @@ Secrets and roles <secrets>
 Settings and query limits <settings>
 Data <data>
 Tables <tables>
+Right answers <answers>
 The cache <cache>
 Presto <presto>
 Monitoring <monitoring>

@@ -5,6 +5,7 @@
 mod alarms;
 mod alluxio_jars;
 mod alluxio_requests;
+mod answers;
 mod blue_green;
 mod cache_compared;
 mod cache_faults;

@@ -11,6 +11,8 @@ use real_clients::port::ReservedPort;
 use real_clients::{Missing, Running, command, or_skip, place};
 use starburst_tests::{real, sandbox};
 
+use super::answers;
+
 const LIMIT: Duration = Duration::from_secs(40 * 60);
 /// The GiB in which the README's cluster must fit, with the system around it.
 const MEMORY: u64 = 16;
@@ -21,13 +23,17 @@ fn sandbox(folder: &Path, options: &[&str], script: &str) -> Command {
     command
 }
 
-/// Writes the README's program to the folder, with the inputs that the sandbox prints.
+/// Writes the README's program to the folder, with the inputs that the sandbox prints and those of `answers`.
 fn write_program(folder: &Path) -> Result<()> {
     let mut program = real::program::of_readme()?;
     let printed = command::run(&mut sandbox(folder, &[], "true"), LIMIT)?.success()?.stderr;
+    let mut inputs = answers::inputs().to_vec();
     for (path, value) in printed.lines().filter_map(|line| line.strip_prefix("    ")?.split_once(": ")) {
+        inputs.push((path, serde_yaml_ng::from_str(value)?));
+    }
+    for (path, value) in inputs {
         let (section, input) = path.split_once('.').context("the path of an input")?;
-        program["resources"]["analytics"]["properties"][section][input] = serde_yaml_ng::from_str(value)?;
+        program["resources"]["analytics"]["properties"][section][input] = value;
     }
     Ok(fs::write(folder.join("Pulumi.yaml"), serde_yaml_ng::to_string(&program)?)?)
 }
@@ -62,7 +68,9 @@ fn readme_cluster() -> Result<()> {
     write_program(folder.path())?;
     let options = ["--port", &port, "--memory", &(MEMORY - 2).to_string()];
     fs::write(folder.path().join("readme.sh"), include_str!("sandbox/readme.sh"))?;
-    let mut running = Running::spawn(&mut sandbox(folder.path(), &options, "bash readme.sh"), LIMIT)?;
+    let mut script = sandbox(folder.path(), &options, r#"bash readme.sh "$@""#);
+    script.arg("bash").args(answers::runner()?).args(answers::KNOWN).args(["--seeds", "0..100"]);
+    let mut running = Running::spawn(&mut script, LIMIT)?;
     let own = own_folder(&mut running)?;
     running.until("waiting for the browser", LIMIT)?;
     let mut browser = Command::new("curl");

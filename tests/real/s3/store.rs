@@ -345,7 +345,8 @@ impl Store {
     }
 }
 
+/// S3 keeps whole seconds.
 fn now() -> Timestamp {
     let passed = SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
-    Timestamp(i64::try_from(passed.as_millis()).unwrap_or_default())
+    Timestamp(i64::try_from(passed.as_secs() * 1000).unwrap_or_default())
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs in the sandbox, in a folder with the README's program.
+# Runs in the sandbox, in a folder with the README's program. Its arguments run the suite of right answers.
 set -Eeuo pipefail
 echo "$STARBURST_SANDBOX"
 trap 'echo "failed: $BASH_COMMAND"; tail -n 40 "$STARBURST_SANDBOX"/nodes/*/disk/{opt/node.log,var/log/starburst/presto.log}' ERR
@@ -32,6 +32,8 @@ pulumi-resource-starburst connect $stack --ui
 pulumi-resource-starburst logs $stack --since 1h --role coordinator --service node | grep 'versions: .*haproxy 3'
 { cat /proc/[0-9]*/smaps_rollup 2>/dev/null || true; } |
   awk '/^Pss:/ { sum += $2 } END { print "measured:", int(sum / 1024), "MiB in use" }'
+
+"$@" "$(pulumi stack output coordinatorUrl)" $folder
 
 echo 'waiting for the browser'
 for _ in {1..600}; do [[ -e browsed ]] || sleep 1; done
