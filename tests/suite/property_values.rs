@@ -109,6 +109,7 @@ fn properties_fit_the_role_its_memory_and_each_other() -> Result<()> {
             ("properties", json!({ "query.max-memory": "9GB", "query.max-total-memory": "8GB" }), Refused("SB1224")),
             ("properties", json!({ "memory-revoking-threshold": "0.4" }), Refused("SB1224")),
             ("properties", json!({ "sql.default-function-schema": "a" }), Refused("set both, or neither")),
+            ("properties", json!({ "sql.default-function-schema": "a" }), Refused("add it to sql.path")),
             ("properties", json!({ "retry-policy": "TASK" }), Warning("need an exchange manager")),
             ("coordinatorProperties", json!({ "query-manager.required-workers": "3" }), Warning("wait for 3 workers")),
             ("coordinatorProperties", json!({ "query-manager.required-workers": "2" }), Accepted),
@@ -229,6 +230,7 @@ fn the_properties_of_a_feature_need_the_feature() -> Result<()> {
         ("http-server.https.port=8443", Refused("without http-server.https.enabled=true")),
         ("tracing.exporter.endpoint=http://jaeger:4317", Refused("without tracing.enabled=true")),
         ("protocol.spooling.enabled=true", Refused("without protocol.spooling.shared-secret-key")),
+        ("protocol.spooling.enabled=true", Refused("without `etc/spooling-manager.properties`")),
         ("web-ui.user=ada", Refused("without web-ui.authentication.type=fixed")),
         ("web-ui.user=ada\nweb-ui.authentication.type=FIXED", Accepted),
     ];

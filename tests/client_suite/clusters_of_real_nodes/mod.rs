@@ -2,6 +2,7 @@
 //! of this machine, while a real client creates, updates and destroys the stack. They are skipped without root, `ip`
 //! or Java. `.ci/slow` runs those marked `#[test(slow)]`.
 
+mod advice;
 mod alarms;
 mod alluxio_jars;
 mod alluxio_requests;

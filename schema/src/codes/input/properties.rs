@@ -16,7 +16,7 @@ pub static WRONG_PROPERTY_VALUE: Code = Code::new(
 pub static PROPERTIES_CONFLICT: Code = Code::new(
     1224,
     "a property conflicts with another setting",
-    "Some properties need another one, or must stay below it. An error means that the engine would not start or that \
+    "Some properties need another one or a file, or must stay below it. An error means that the engine would not start or that \
      every join would fail, and a warning that other queries would fail.",
     "Change one of the settings that the message names.",
 );

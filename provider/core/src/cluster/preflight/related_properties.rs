@@ -26,14 +26,15 @@ const OF_COORDINATORS: [(&str, &str); 3] = [
     ("query.soft-max-total-memory", MAX_TOTAL_MEMORY),
 ];
 /// Properties that need each other. Source: Trino 483, `SqlEnvironmentConfig` and `HttpServerConfig`.
-const TOGETHER: [(&str, &str); 2] = [
-    ("sql.default-function-catalog", "sql.default-function-schema"),
-    ("http-server.max-heap-memory", "http-server.max-direct-memory"),
-];
+const TOGETHER: [(&str, &str); 2] =
+    [(FUNCTION_CATALOG, FUNCTION_SCHEMA), ("http-server.max-heap-memory", "http-server.max-direct-memory")];
+const FUNCTION_CATALOG: &str = "sql.default-function-catalog";
+const FUNCTION_SCHEMA: &str = "sql.default-function-schema";
 const LOGIN: &str = "http-server.authentication.type";
 const WEB_UI_LOGIN: &str = "web-ui.authentication.type";
 const HTTPS: &str = "http-server.https.enabled";
 const SPOOLING: &str = "protocol.spooling.enabled";
+const SPOOLING_FILE: &str = "etc/spooling-manager.properties";
 const SPOOLING_KEY: &str = "protocol.spooling.shared-secret-key";
 /// Prefixes of properties, and the property and value without which Trino refuses them as not used.
 const SWITCHED: [(&str, &str, &str); 11] = [
@@ -70,7 +71,11 @@ pub fn violations(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
     if config.is_complete && config.engine.trino_release().is_some() {
         all.extend(config.settings.iter().filter_map(|(name, setting)| switched_off(case, config, name, setting)));
         all.extend(missing_properties(config));
-        all.extend(session_timeout(case, config));
+        all.extend(
+            [function_path(config), spooling_manager(case, config), session_timeout(case, config)]
+                .into_iter()
+                .flatten(),
+        );
     }
     if config.role == Role::Coordinator {
         all.extend(
@@ -162,6 +167,25 @@ fn missing_properties(config: &ServerConfig) -> Vec<Violation> {
         Some(conflict(setting.filter(|_| config.get(needed).is_none())?, config.is_certain, &problem, instead))
     };
     all.into_iter().filter_map(violation).collect()
+}
+
+/// Source: Trino, `SqlEnvironmentConfig`.
+fn function_path(config: &ServerConfig) -> Option<Violation> {
+    let setting = config.get(FUNCTION_CATALOG).or(config.get(FUNCTION_SCHEMA))?;
+    let path = config.get("sql.path").map_or("", |path| &path.value);
+    let is_listed = |schema: &Setting| path.to_lowercase().contains(&schema.value.trim().to_lowercase());
+    let is_in_path = !path.is_empty() && (path.contains("${") || config.get(FUNCTION_SCHEMA).is_none_or(is_listed));
+    let problem = format!("{} do not start unless sql.path has the default schema for functions", config.nodes());
+    (!is_in_path).then(|| conflict(setting, config.is_certain, &problem, "add it to sql.path, as CATALOG.SCHEMA"))
+}
+
+/// Source: Trino, `SpoolingManagerRegistry`.
+fn spooling_manager(case: &Case<'_>, config: &ServerConfig) -> Option<Violation> {
+    let setting = config.get(SPOOLING).filter(|setting| is(setting, "true"))?;
+    let problem = format!("without `{SPOOLING_FILE}`, {} do not start", config.nodes());
+    let has_file = config.files.iter().any(|file| file.name == SPOOLING_FILE);
+    let is_refused = config.is_certain && !has_own_image(case);
+    (!has_file).then(|| conflict(setting, is_refused, &problem, "add that file to both configuration folders"))
 }
 
 /// The timeout belongs to the web UI's login form, which OpenID Connect replaces.
