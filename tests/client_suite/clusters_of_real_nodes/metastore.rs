@@ -356,6 +356,9 @@ impl Dialect {
             )?;
             ensure!(self.tables(server, "hive")? == 0, "a boot that failed made tables");
             self.comes_up(&node, server)?;
+            if self.kind == Kind::MariaDb {
+                refuses_what_does_not_fit(&node, server)?;
+            }
             node.expires_locks()?;
             node.end()
         })
@@ -379,6 +382,17 @@ impl Dialect {
         ensure!(self.tables(server, "hive")? > 70, "the schema has fewer tables");
         Ok(())
     }
+}
+
+/// An existing schema can have narrow columns. Each attempt may get another connection of the pool.
+fn refuses_what_does_not_fit(node: &Node, server: &Database) -> Result<()> {
+    server.sql("hive", "alter table DBS modify DB_LOCATION_URI varchar(100) not null")?;
+    for attempt in 0..3 {
+        let created = thrift::create_database(&node.address()?, &format!("{:x<100}", format!("long{attempt}")));
+        let stored = server.sql("hive", "select DB_LOCATION_URI from DBS where NAME like 'long%'")?;
+        ensure!(created.is_err() && stored.is_empty(), "{created:?}, and the location is {stored}");
+    }
+    Ok(())
 }
 
 #[test(slow)]

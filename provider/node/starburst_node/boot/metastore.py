@@ -19,6 +19,7 @@ from starburst_node.render import java, metastore, properties
 from starburst_node.settings import MetastoreSettings
 from starburst_node.system import files, machine, probes, process, secrets, trust, versions, waiting, web
 from starburst_node.system.downloads import Downloads
+from starburst_node.system.java import add_to_jar, read_entry
 from starburst_node.system.log import log
 
 USER = "metastore"
@@ -28,6 +29,9 @@ PARALLEL_DOWNLOADS = 6
 # Last on the class path, because it contains its own logging classes.
 ALLUXIO_CLIENT = METASTORE / "alluxio-client.jar"
 OPTIONS = METASTORE / "conf/java-options"
+SQL_MODE = b"SET @@session.sql_mode=ANSI_QUOTES"
+STRICT_SQL_MODE = b"SET @@session.sql_mode='ANSI_QUOTES,STRICT_TRANS_TABLES'"
+SETS_SQL_MODE = [f"org/apache/hadoop/hive/metastore/{name}.class" for name in ("MetaStoreDirectSql", "ObjectStore")]
 
 
 def boot(node: Node, settings: MetastoreSettings) -> None:
@@ -69,11 +73,21 @@ def _install(downloads: Downloads, settings: MetastoreSettings) -> None:
         with tolerated("tables at alluxio:// cannot be created"):
             downloads.ensure_listed(client, METASTORE)
             downloads.fetch(client, ALLUXIO_CLIENT)
+    if settings.metastore == "mysql":
+        _keep_strict_mode()
     if settings.metastore == "mysql" and settings.driver:
         for old in METASTORE.glob("lib/mysql*"):
             old.unlink()
         driver = Download("hiveMetastore.mysqlDriverUri", settings.driver, settings.driver_sha256)
         downloads.fetch(driver, METASTORE / "lib/mysql.jar")
+
+
+def _keep_strict_mode() -> None:
+    """Hive's statement ends MySQL's strict mode. Text that does not fit its column would then be cut or altered."""
+    # In a class file, a string follows its length.
+    old, new = (len(text).to_bytes(2, "big") + text for text in (SQL_MODE, STRICT_SQL_MODE))
+    for jar in METASTORE.glob("lib/hive-standalone-metastore-*.jar"):
+        add_to_jar(jar, {name: (read_entry(jar, name) or b"").replace(old, new) for name in SETS_SQL_MODE})
 
 
 def _java(*arguments: str) -> list[str]:

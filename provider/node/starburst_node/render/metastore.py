@@ -28,12 +28,12 @@ SERDES = (
     "serde2.lazy.LazySimpleSerDe",
     "serde2.lazybinary.LazyBinarySerDe",
 )
-# Hive's schema for MySQL is in Latin-1, and stores other characters as question marks. These statements convert the
+# Hive's schema for MySQL is in Latin-1, and has no place for other characters. These statements convert the
 # tables with users' text. An index holds at most 3,072 bytes, so four keys get shorter.
 UTF8 = "CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
 MYSQL_TO_UTF8 = (
     f"ALTER TABLE COLUMNS_V2 MODIFY COLUMN_NAME varchar(766) {UTF8} NOT NULL,",
-    # MySQL would silently cut a comment or a partition value after 256 characters.
+    # A comment or a partition value could have only 256 characters.
     f"  MODIFY COMMENT text {UTF8};",
     "ALTER TABLE PARTITION_KEY_VALS MODIFY PART_KEY_VAL varchar(767);",
     "ALTER TABLE PARTITIONS DROP KEY UNIQUEPARTITION, ADD UNIQUE UNIQUEPARTITION (PART_NAME(766), TBL_ID);",
