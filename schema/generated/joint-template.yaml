@@ -1341,7 +1341,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 9d78da5121948f63389aecf7056d8eb02309fced00385b21bddf988a15f38b71 && exec bash node.sh boot
+        sha256sum node.sh | grep -q e1c3bc82200f454843b8ffd484721dd669f36385574e1885119ba7d89e4c6bec && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -4046,6 +4046,7 @@ Resources:
                 self._answered_at = self._repair_at = time.monotonic()
 
                 self._led_at: float | None = None
+                self._lacks_proxy_folder = False
 
             def has_proven_settings(self):
                 return files.read(PROVEN) == self._digest
@@ -4070,6 +4071,10 @@ Resources:
                     return Problem(SERVICE, "the root mount cannot be mounted in Alluxio a second time", 50, cause=str(error))
                 if problem := self._check_proxy():
                     return problem
+                if self._lacks_proxy_folder:
+                    self._lacks_proxy_folder = False
+                    with tolerated("the S3 interface of Alluxio was not prepared"):
+                        alluxio.create_proxy_folder(self._settings.bucket)
                 with tolerated("Alluxio's settings were not recorded"):
                     files.update(PROVEN, self._digest, reader="root")
                 return None
@@ -4152,6 +4157,7 @@ Resources:
                 if not (exempted.exists() and path in leader.mounts):
                     alluxio.exempt_proxy_folder_from_sync()
                     exempted.touch()
+                    self._lacks_proxy_folder = True
                 if path in leader.mounts:
                     return
                 if self._settings.folder:
@@ -5487,6 +5493,7 @@ Resources:
         from starburst_node.settings import MetastoreSettings
         from starburst_node.system import files, machine, probes, process, secrets, trust, versions, waiting, web
         from starburst_node.system.downloads import Downloads
+        from starburst_node.system.java import add_to_jar, read_entry
         from starburst_node.system.log import log
 
         USER = "metastore"
@@ -5496,6 +5503,9 @@ Resources:
 
         ALLUXIO_CLIENT = METASTORE / "alluxio-client.jar"
         OPTIONS = METASTORE / "conf/java-options"
+        SQL_MODE = b"SET @@session.sql_mode=ANSI_QUOTES"
+        STRICT_SQL_MODE = b"SET @@session.sql_mode='ANSI_QUOTES,STRICT_TRANS_TABLES'"
+        SETS_SQL_MODE = [f"org/apache/hadoop/hive/metastore/{name}.class" for name in ("MetaStoreDirectSql", "ObjectStore")]
 
 
         def boot(node, settings):
@@ -5537,11 +5547,21 @@ Resources:
                 with tolerated("tables at alluxio:// cannot be created"):
                     downloads.ensure_listed(client, METASTORE)
                     downloads.fetch(client, ALLUXIO_CLIENT)
+            if settings.metastore == "mysql":
+                _keep_strict_mode()
             if settings.metastore == "mysql" and settings.driver:
                 for old in METASTORE.glob("lib/mysql*"):
                     old.unlink()
                 driver = Download("hiveMetastore.mysqlDriverUri", settings.driver, settings.driver_sha256)
                 downloads.fetch(driver, METASTORE / "lib/mysql.jar")
+
+
+        def _keep_strict_mode():
+
+
+            old, new = (len(text).to_bytes(2, "big") + text for text in (SQL_MODE, STRICT_SQL_MODE))
+            for jar in METASTORE.glob("lib/hive-standalone-metastore-*.jar"):
+                add_to_jar(jar, {name: (read_entry(jar, name) or b"").replace(old, new) for name in SETS_SQL_MODE})
 
 
         def _java(*arguments):
@@ -7889,12 +7909,13 @@ Resources:
         from __future__ import annotations
 
         from starburst_node.engines.base import Engine
-        from starburst_node.render.java import OPENS
+        from starburst_node.render.java import OPENS, opens
 
 
         class PrestoSqlEngine(Engine):
             def jvm_options(self):
-                return OPENS
+
+                return [*OPENS, *opens("java.net")]
         EOF
         cat >starburst_node/engines/trino.py <<'EOF'
 
@@ -14039,6 +14060,12 @@ Resources:
 
             interval = "alluxio.user.file.metadata.sync.interval=1min"
             tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
+
+
+        def create_proxy_folder(bucket):
+
+            user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
+            web.request(f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3/{bucket}", "HEAD", headers=user, timeout=30)
 
 
         def start_load(path):

@@ -60,6 +60,7 @@ class WithServers(OnNode):
         self.started = self.patch("starburst_node.system.machine.start")
         self.state = self.patch("starburst_node.system.machine.state", return_value=RUNNING)
         self.tool = self.patch("starburst_node.system.alluxio.tool")
+        self.first_request = self.patch("starburst_node.system.alluxio.create_proxy_folder")
         self.leader = self.patch("starburst_node.system.alluxio.leader", return_value=LEADER)
         self.listening = {ALONE.address}
         self.patch("starburst_node.system.alluxio.master_answers", side_effect=self.listening.__contains__)
@@ -96,6 +97,13 @@ class Journal(WithServers):
         self.clock.return_value = master.REPAIR_SECONDS
         self.assertEqual(self.exit_with(running, "BindException\n"), EXITED.text)
         self.assertEqual((self.set_aside(), journal.is_empty()), ([self.home], False))
+
+    def test_a_new_journal_gets_the_folder_of_the_proxy(self):
+        running = self.master()
+        for mounts, calls in [(LEADER.mounts, 1), (LEADER.mounts, 1), ([], 2)]:
+            self.leader.return_value = replace(LEADER, mounts=mounts)
+            self.assertIsNone(running.advance())
+            self.assertEqual(self.first_request.call_count, calls)
 
     def test_other_failures_keep_the_journal(self):
         self.write_journal(ALONE)

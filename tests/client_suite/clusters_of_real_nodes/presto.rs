@@ -83,17 +83,19 @@ fn prepared(base: &Path, engine: Presto) -> Result<Cluster> {
 fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<()> {
     table::register(cluster)?;
     let caches = if engine == Presto::Assembled { reads::own_cache_is_never_stale } else { reads::alluxio_caches };
+    // The connectors of the assembled archive are older than its server, and cannot write files.
+    let can_write = engine != Presto::Assembled;
     required_step("cache", || caches(cluster));
     step("other-tables", || reads::finds_other_tables(cluster));
     step("long-listing", || reads::finds_all_files(cluster));
     step("new-file", || table::new_file_is_read(cluster));
-    step("hive-columns", || guards::hive_columns_stay(cluster));
+    step("hive-columns", || guards::hive_columns_stay(cluster, can_write));
     step("failed-listing", || table::denied_listing_fails(cluster, "AccessDenied"));
     if engine != Presto::Sql {
         step("transactional", || reads::transactional_tables_fail(cluster));
-        step("buckets", || guards::only_own_buckets_take_rows(cluster));
+        step("buckets", || guards::only_own_buckets_take_rows(cluster, can_write));
     }
-    if engine != Presto::Assembled {
+    if can_write {
         step("table-folders", || guards::iceberg_folders_stay(cluster));
     }
     step("connect", || connects(cluster));

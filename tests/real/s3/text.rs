@@ -152,8 +152,8 @@ pub fn list(bucket: &str, query: &[(String, String)], page: &Page) -> String {
         let _ = write!(out, "<KeyCount>{}</KeyCount>", page.objects.len() + page.prefixes.len());
     }
     if let Some(next) = &page.next {
-        let name = if second { "NextContinuationToken" } else { "NextMarker" };
-        let _ = write!(out, "<{name}>{}</{name}>", escape(next));
+        let (name, next) = if second { ("NextContinuationToken", escape(next)) } else { ("NextMarker", show(next)) };
+        let _ = write!(out, "<{name}>{next}</{name}>");
     }
     for (key, object) in &page.objects {
         let _ = write!(

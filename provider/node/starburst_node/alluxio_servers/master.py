@@ -54,6 +54,7 @@ class Master(Server):
         self._answered_at = self._repair_at = time.monotonic()
         # When a single master last led. None while it starts, which can take long.
         self._led_at: float | None = None
+        self._lacks_proxy_folder = False
 
     def has_proven_settings(self) -> bool:
         return files.read(PROVEN) == self._digest
@@ -78,6 +79,10 @@ class Master(Server):
             return Problem(SERVICE, "the root mount cannot be mounted in Alluxio a second time", 50, cause=str(error))
         if problem := self._check_proxy():
             return problem
+        if self._lacks_proxy_folder:
+            self._lacks_proxy_folder = False
+            with tolerated("the S3 interface of Alluxio was not prepared"):
+                alluxio.create_proxy_folder(self._settings.bucket)
         with tolerated("Alluxio's settings were not recorded"):
             files.update(PROVEN, self._digest, reader="root")
         return None
@@ -160,6 +165,7 @@ class Master(Server):
         if not (exempted.exists() and path in leader.mounts):
             alluxio.exempt_proxy_folder_from_sync()
             exempted.touch()
+            self._lacks_proxy_folder = True
         if path in leader.mounts:
             return
         if self._settings.folder:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from starburst_node.engines.base import Engine
-from starburst_node.render.java import OPENS
+from starburst_node.render.java import OPENS, opens
 
 
 class PrestoSqlEngine(Engine):
     def jvm_options(self) -> list[str]:
-        return OPENS
+        # Hive's writer for Parquet needs the second.
+        return [*OPENS, *opens("java.net")]

@@ -11,23 +11,28 @@ fn refuses(cluster: &Cluster, sql: &str, words: &str) -> Result<()> {
     Ok(())
 }
 
-pub fn hive_columns_stay(cluster: &Cluster) -> Result<()> {
+pub fn hive_columns_stay(cluster: &Cluster, can_write: bool) -> Result<()> {
     for format in ["ORC", "PARQUET"] {
-        let row = "SELECT 'Ada' AS name, '078' AS ssn, 'Rome' AS city";
-        cluster.query(&format!("CREATE TABLE hive.sales.in_{format} WITH (format = '{format}') AS {row}"))?;
+        let columns = "name VARCHAR, ssn VARCHAR, city VARCHAR";
+        cluster.query(&format!("CREATE TABLE hive.sales.in_{format} ({columns}) WITH (format = '{format}')"))?;
+        if can_write {
+            cluster.query(&format!("INSERT INTO hive.sales.in_{format} VALUES ('Ada', '078', 'Rome')"))?;
+        }
         refuses(cluster, &format!("ALTER TABLE hive.sales.in_{format} DROP COLUMN ssn"), "would be misread")?;
     }
     refuses(cluster, "ALTER TABLE hive.sales.in_parquet RENAME COLUMN city TO town", "would be misread")?;
     cluster.query("ALTER TABLE hive.sales.in_orc RENAME COLUMN city TO town")?;
     let rows = cluster.query("SELECT town FROM hive.sales.in_orc UNION ALL SELECT city FROM hive.sales.in_parquet")?;
-    ensure!(rows == [json!(["Rome"]), json!(["Rome"])], "{rows:?}");
+    ensure!(rows == vec![json!(["Rome"]); 2 * usize::from(can_write)], "{rows:?}");
     Ok(())
 }
 
-pub fn only_own_buckets_take_rows(cluster: &Cluster) -> Result<()> {
+pub fn only_own_buckets_take_rows(cluster: &Cluster, can_write: bool) -> Result<()> {
     let with = "WITH (bucketed_by = ARRAY['id'], bucket_count = 2, partitioned_by = ARRAY['day'])";
     cluster.query(&format!("CREATE TABLE hive.sales.bucketed (id BIGINT, day BIGINT) {with}"))?;
-    cluster.query("INSERT INTO hive.sales.bucketed VALUES (1, 1)")?;
+    if can_write {
+        cluster.query("INSERT INTO hive.sales.bucketed VALUES (1, 1)")?;
+    }
     let metastore = cluster.nodes("metastore").pop().context("a metastore")?;
     cluster.world.on(&metastore, "python3", &["-c", include_str!("mark_buckets.py"), "127.0.0.1"])?;
     refuses(cluster, "INSERT INTO hive.sales.bucketed VALUES (2, 2)", "bucketing_version=2")
