@@ -1341,7 +1341,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q e1c3bc82200f454843b8ffd484721dd669f36385574e1885119ba7d89e4c6bec && exec bash node.sh boot
+        sha256sum node.sh | grep -q b33ece318bf35d134a1b867111d733e1913bcb8f81f65fa9910e451e285f45c9 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -8404,7 +8404,7 @@ Resources:
             }
 
             boolean watches(Call call) {
-                return methods.contains(call.name());
+                return methods.contains(call.name()) && call.method.getDeclaringClass().getSimpleName().equals("ConnectorMetadata");
             }
 
 

@@ -10,7 +10,7 @@ abstract class Guard {
     }
 
     boolean watches(Call call) {
-        return methods.contains(call.name());
+        return methods.contains(call.name()) && call.method.getDeclaringClass().getSimpleName().equals("ConnectorMetadata");
     }
 
     /** Throws to refuse the call. */
