@@ -49,7 +49,7 @@ trino:
     says: set the same value for both
     right: { presto.properties: { deprecated.regex-library: RE2J } }
   - wrong: { presto.properties: { web-ui.enabled: "true" } }
-    says: set it only in
+    says: move it to presto.coordinatorProperties
     right: { presto.coordinatorProperties: { web-ui.enabled: "true" } }
   - wrong: { presto.coordinatorProperties: { query-manager.required-workers: "2" } }
     says: lower query-manager.required-workers
@@ -61,11 +61,8 @@ trino:
     says: use 50m
     right: { presto.properties: { query.max-execution-time: 50m } }
   - wrong: { presto.coordinatorProperties: { access-control.name: allow-all } }
-    says: move it to `etc/access-control.properties`
+    says: use a configuration folder
     right: { coordinator/etc/access-control.properties: "access-control.name=allow-all\n" }
-  - wrong: { presto.properties: { retry-policy: TASK } }
-    says: presto.exchangeUri
-    right: { presto.exchangeUri: s3://analytics-data/exchange }
   - wrong: { catalogs.files.hive.properties: { fs.cache.preferred-hosts-count: "1" } }
     says: use node-scheduler.cache-preferred-hosts-count
     right: { presto.coordinatorProperties: { node-scheduler.cache-preferred-hosts-count: "1" } }
@@ -78,6 +75,9 @@ trino:
 
 # The assembled archive of 483 lacks the plugin for spooling.
 trino-476:
+  - wrong: { presto.properties: { retry-policy: TASK } }
+    says: presto.exchangeUri
+    right: { presto.exchangeUri: s3://analytics-data/exchange }
   - wrong: { presto.properties: { protocol.spooling.enabled: "true" } }
     says: set the key in the configuration folder
     right:
