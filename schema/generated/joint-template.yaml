@@ -1341,7 +1341,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q b33ece318bf35d134a1b867111d733e1913bcb8f81f65fa9910e451e285f45c9 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 6ed5009a0ef9d01e20299c373a2cedcf243be852ee4955b481de07e35fd200e8 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5443,7 +5443,7 @@ Resources:
 
         OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
 
-        OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi")}
+        OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"), "TracingFileSystemFactory": ICEBERG}
 
         EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
 
@@ -8411,6 +8411,11 @@ Resources:
             abstract void check(Call call) throws Throwable;
 
 
+            Throwable explain(Throwable failure) throws ReflectiveOperationException {
+                return failure;
+            }
+
+
             static Throwable refusal(String message) throws ReflectiveOperationException {
                 Object code = Guards.spi("StandardErrorCode").getField("NOT_SUPPORTED").get(null);
                 Class<?> error = Guards.spi(Guards.SPI.contains("trino") ? "TrinoException" : "PrestoException");
@@ -8418,6 +8423,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/guards/Guards.java <<'EOF'
         import java.lang.reflect.Proxy;
         import java.util.ArrayList;
@@ -8484,24 +8493,32 @@ Resources:
                 Class<?> metadata = spi("connector.ConnectorMetadata");
                 return (T) Proxy.newProxyInstance(Guards.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     var call = new Call(target, method, arguments, catalog);
-                    for (Guard guard : guards) {
-                        if (catalog != null && guard.watches(call)) {
-                            guard.check(call);
-                        }
-                    }
+                    var watching = new ArrayList<>(guards);
+                    watching.removeIf(guard -> catalog == null || !guard.watches(call));
+                    Object result = run(call, watching);
                     Class<?> returned = method.getReturnType();
                     if (returned == connector) {
-                        return guarded(call.proceed(), connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
+                        return guarded(result, connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
                     }
-                    return returned == metadata ? guarded(call.proceed(), metadata, catalog) : call.proceed();
+                    return returned == metadata ? guarded(result, metadata, catalog) : result;
                 });
+            }
+
+            private static Object run(Call call, List<Guard> guards) throws Throwable {
+                try {
+                    for (Guard guard : guards) {
+                        guard.check(call);
+                    }
+                    return call.proceed();
+                } catch (Throwable failure) {
+                    for (Guard guard : guards) {
+                        failure = guard.explain(failure);
+                    }
+                    throw failure;
+                }
             }
         }
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/guards/HiveBuckets.java <<'EOF'
         import com.facebook.presto.common.predicate.TupleDomain;
         import com.facebook.presto.spi.*;
@@ -8553,6 +8570,7 @@ Resources:
 
 
         final class HiveColumns extends Guard {
+
             private static final Set<String> BY_POSITION = Set.of("CSV", "RCBINARY", "RCTEXT", "REGEX", "SEQUENCEFILE", "TEXTFILE");
 
             HiveColumns() {
@@ -8567,7 +8585,7 @@ Resources:
                     return;
                 }
                 boolean isRename = call.name().equals("renameColumn");
-                if (isRename && isReadByPosition(call, Call.ask(call.target, "getTableMetadata", call.arguments[0], table))) {
+                if (isRename && isReadByPosition(Call.ask(call.target, "getTableMetadata", call.arguments[0], table))) {
                     return;
                 }
                 throw refusal("Cannot " + (isRename ? "rename" : "drop") + " a column of this Hive table, because its files stay "
@@ -8575,18 +8593,16 @@ Resources:
             }
 
 
-            private static boolean isReadByPosition(Call call, Object metadata) throws Throwable {
+            private static boolean isReadByPosition(Object metadata) throws Throwable {
                 var properties = (Map<?, ?>) Call.ask(metadata, "getProperties");
                 if (isSet(properties.get("partitioned_by")) || isSet(properties.get("bucketed_by"))) {
                     return false;
                 }
-                String format = String.valueOf(properties.get("format"));
-                boolean usesOrcNames = isSet(call.catalog.get("hive.orc.use-column-names")) || isSet(properties.get("transactional"));
-                return BY_POSITION.contains(format) || format.equals("ORC") && !usesOrcNames;
+                return BY_POSITION.contains(String.valueOf(properties.get("format")));
             }
 
             private static boolean isSet(Object value) {
-                return value instanceof Collection ? !((Collection<?>) value).isEmpty() : Boolean.parseBoolean(String.valueOf(value).trim());
+                return value != null && !((Collection<?>) value).isEmpty();
             }
         }
         EOF
@@ -8668,12 +8684,14 @@ Resources:
         }
         EOF
         cat >starburst_node/guards/TableFolders.java <<'EOF'
+        import io.trino.spi.TrinoException;
         import io.trino.spi.connector.*;
         import io.trino.spi.type.BigintType;
         import java.util.HashMap;
         import java.util.List;
         import java.util.Map;
         import java.util.Optional;
+
 
 
 
@@ -8687,7 +8705,7 @@ Resources:
             }
 
             @Override
-            void check(Call call) {
+            void check(Call call) throws Throwable {
                 var metadata = (ConnectorMetadata) call.target;
                 var session = call.argument(ConnectorSession.class);
                 if (call.name().equals("createMaterializedView")) {
@@ -8697,15 +8715,55 @@ Resources:
                 boolean hasQuery = call.name().equals("beginCreateTable");
                 int mode = call.indexOf(hasQuery ? boolean.class : SaveMode.class);
                 boolean replaces = call.arguments[mode].equals(hasQuery ? true : SaveMode.REPLACE);
-                var name = call.argument(ConnectorTableMetadata.class).getTable();
+                var table = call.argument(ConnectorTableMetadata.class);
+                var name = table.getTable();
+                checkParents(metadata, session, name, table.getProperties().get(LOCATION));
 
                 if (replaces && metadata.getTableHandle(session, name, Optional.empty(), Optional.empty()) == null) {
                     call.arguments[mode] = hasQuery ? false : SaveMode.FAIL;
                 }
             }
 
-            private static void checkView(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Map<?, ?> ofView) {
+
+            @Override
+            Throwable explain(Throwable failure) throws ReflectiveOperationException {
+                String[] parts = String.valueOf(failure.getMessage()).split(", set 'iceberg.unique-table-location");
+                return parts.length < 2 ? failure : refusal(parts[0] + ". Choose an empty folder, or set no location");
+            }
+
+
+            private static void checkParents(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Object location) throws Throwable {
+                if (location == null) {
+                    return;
+                }
+                String path = withoutSlash(location) + "/";
+                for (String schema : metadata.listSchemaNames(session)) {
+                    boolean isNamed = schema.equals(name.getSchemaName()) || path.contains("/" + schema + "/") || path.contains("/" + schema + ".db/");
+                    Object home = isNamed ? metadata.getSchemaProperties(session, schema).get(LOCATION) : null;
+                    String prefix = home == null ? path : withoutSlash(home) + "/";
+                    String folder = path.startsWith(prefix) ? path.substring(prefix.length()).split("/", -1)[0] : "";
+                    if (folder.matches("[a-z0-9_]+") && isOfOtherConnector(metadata, session, new SchemaTableName(schema, folder))) {
+                        throw refusal("Cannot create a table in the folder of " + schema + "." + folder + ", whose DROP TABLE would delete it. "
+                                + "Choose another folder, or set no location");
+                    }
+                }
+            }
+
+            private static boolean isOfOtherConnector(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name) {
+                try {
+                    metadata.getTableHandle(session, name, Optional.empty(), Optional.empty());
+                    return metadata.redirectTable(session, name).isPresent();
+                } catch (TrinoException error) {
+                    if (!error.getErrorCode().getName().equals("UNSUPPORTED_TABLE_TYPE")) {
+                        throw error;
+                    }
+                    return true;
+                }
+            }
+
+            private static void checkView(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Map<?, ?> ofView) throws Throwable {
                 Object location = ofView.get(LOCATION);
+                checkParents(metadata, session, name, location);
                 if (location == null) {
                     return;
                 }
@@ -8723,6 +8781,94 @@ Resources:
 
             private static String withoutSlash(Object location) {
                 return location.toString().replaceAll("/+$", "");
+            }
+        }
+        EOF
+        cat >starburst_node/guards/TracingFileSystemFactory.java <<'EOF'
+        package io.trino.filesystem.tracing;
+
+        import io.opentelemetry.api.trace.Tracer;
+        import io.trino.filesystem.FileIterator;
+        import io.trino.filesystem.Location;
+        import io.trino.filesystem.TrinoFileSystem;
+        import io.trino.filesystem.TrinoFileSystemFactory;
+        import io.trino.spi.connector.ConnectorSession;
+        import io.trino.spi.security.ConnectorIdentity;
+        import java.io.IOException;
+        import java.lang.reflect.InvocationHandler;
+        import java.lang.reflect.InvocationTargetException;
+        import java.lang.reflect.Proxy;
+        import java.util.function.Predicate;
+
+
+
+
+
+
+        public final class TracingFileSystemFactory implements TrinoFileSystemFactory {
+            private final Tracer tracer;
+            private final TrinoFileSystemFactory files;
+
+            public TracingFileSystemFactory(Tracer tracer, TrinoFileSystemFactory files) {
+                this.tracer = tracer;
+                this.files = files;
+            }
+
+            @Override
+            public TrinoFileSystem create(ConnectorIdentity identity) {
+                return guarded(new TracingFileSystem(tracer, files.create(identity)));
+            }
+
+            @Override
+            public TrinoFileSystem create(ConnectorSession session) {
+                return guarded(new TracingFileSystem(tracer, files.create(session)));
+            }
+
+            private static TrinoFileSystem guarded(TrinoFileSystem files) {
+                return proxy(TrinoFileSystem.class, (proxy, method, arguments) -> {
+                    String name = method.getName();
+                    if (name.equals("deleteDirectory") && isCalledBy(frame -> frame.getClassName().startsWith("io.trino.plugin.iceberg."))) {
+                        deleteTable(files, (Location) arguments[0]);
+                        return null;
+                    }
+                    if (name.equals("listFiles") && isCalledBy(frame -> frame.getMethodName().equals("executeTableExecute"))) {
+                        return listTable(files, (Location) arguments[0]);
+                    }
+                    try {
+                        return method.invoke(files, arguments);
+                    } catch (InvocationTargetException failure) {
+                        throw failure.getCause();
+                    }
+                });
+            }
+
+            private static void deleteTable(TrinoFileSystem files, Location table) throws IOException {
+                files.deleteDirectory(table.appendPath("data"));
+                files.deleteDirectory(table.appendPath("metadata"));
+                if (!files.listFiles(table).hasNext()) {
+                    files.deleteDirectory(table);
+                }
+            }
+
+
+            private static FileIterator listTable(TrinoFileSystem files, Location table) throws IOException {
+                FileIterator metadata = files.listFiles(table.appendPath("metadata"));
+                if (!metadata.hasNext()) {
+                    return files.listFiles(table);
+                }
+                FileIterator data = files.listFiles(table.appendPath("data"));
+                return proxy(FileIterator.class, (proxy, method, arguments) -> {
+                    FileIterator rest = metadata.hasNext() ? metadata : data;
+                    return method.getName().equals("hasNext") ? rest.hasNext() : rest.next();
+                });
+            }
+
+            private static boolean isCalledBy(Predicate<StackWalker.StackFrame> caller) {
+                return StackWalker.getInstance().walk(frames -> frames.anyMatch(caller));
+            }
+
+            private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+                return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
             }
         }
         EOF
@@ -9052,6 +9198,10 @@ Resources:
         # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
         https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/packages/engines.txt <<'EOF'
         # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
         # Sources: the engines' release notes and source code.
@@ -9174,10 +9324,6 @@ Resources:
         oidc presto.authentication.oidc.scopes http-server.authentication.oauth2.scopes
         oidc - http-server.authentication.oauth2.oidc.*
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/packages/superset.txt <<'EOF'
         # The packages of Superset, as uv resolves them for the day in boot/superset.py. Exact versions also work if yanked.
         alembic==1.18.4
@@ -9373,6 +9519,7 @@ Resources:
         optimizer-rules ReplaceRedundantJoinWithSource 30988 trino:400-483
         hive-columns HiveColumns - trino prestodb prestosql
         table-folders TableFolders - trino:440-
+        table-folders TracingFileSystemFactory - trino:440-
         repeated-commits RepeatedCommits 31246 trino:455-483
         deletion-vectors DeletionVectors 30343,30985,31252,31253 trino:454-483
         # PrestoDB 0.297 has version 2 of the AWS SDK for Glue, which `GlueCommits` does not extend.
@@ -9747,6 +9894,10 @@ Resources:
 
             return files.read(paths.S3_MAPPING) == catalogs.NO_MAPPING
         EOF
+  NodeScript7J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/warming.py <<'EOF'
 
 
@@ -9932,10 +10083,6 @@ Resources:
                 return str(error)
             return ""
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/config.py <<'EOF'
 
 
@@ -10564,6 +10711,10 @@ Resources:
                     if newer.exists():
                         newer.replace(older)
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/relay/server.py <<'EOF'
 
 
@@ -10732,10 +10883,6 @@ Resources:
         def answers():
             return bool(web.answer(f"{RELAY}/alive"))
         EOF
-  NodeScript7K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/relay/tokens.py <<'EOF'
 
 

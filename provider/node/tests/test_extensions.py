@@ -19,6 +19,7 @@ from tests.world import COORDINATOR, PLACE, PROJECT, WORKER, OnNode
 
 TRINO = releases.trino(483)
 CACHE = "io/trino/filesystem/cache/CacheFileSystemFactory.class"
+TRACING = "io/trino/filesystem/tracing/TracingFileSystemFactory.class"
 RULES = (
     "io/trino/sql/ir/optimizer/rule/SimplifyContinuousInValues.class",
     "io/trino/sql/ir/optimizer/rule/RemoveRedundantMatchClauses.class",
@@ -49,7 +50,7 @@ class WithPackage(OnNode):
         files.write(self.root / "s3.json", catalogs.NO_MAPPING)
         (self.root / "lib").mkdir()
         java.add_to_jar(self.root / "lib/io.trino_trino-main-483.jar", dict.fromkeys((*RULES, "Other.class"), "old"))
-        java.add_to_jar(self.root / "shared.jar", {CACHE: "old"})
+        java.add_to_jar(self.root / "shared.jar", {CACHE: "old", TRACING: "old"})
         is_trino = engine.distribution == "trino"
         for plugin in ("hive", "iceberg", "delta-lake") if is_trino else ("hive-hadoop2", "iceberg"):
             folder = self.root / "plugin" / plugin
@@ -107,6 +108,7 @@ class Placement(WithPackage):
         self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", CACHE), "old")
         self.assertEqual(self.entry("lib/io.trino_trino-main-483.jar", RULES[0]), "old")
         self.assertEqual(self.listed("iceberg"), ["TableFolders=table-folders"])
+        self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", TRACING), "new")
 
     def test_iceberg_commits_are_conditional_or_refused(self):
         for engine, handlers, guards in [

@@ -24,7 +24,7 @@ OF_CONNECTORS = {
 # Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
 OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
 # Replacements for classes of plugins, on all nodes.
-OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi")}
+OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"), "TracingFileSystemFactory": ICEBERG}
 # The remaining guards replace classes of the server, and these with `DisabledRule.java`.
 EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
 

@@ -16,6 +16,11 @@ abstract class Guard {
     /** Throws to refuse the call. */
     abstract void check(Call call) throws Throwable;
 
+    /** Returns the error that users see if a call that it watches fails. */
+    Throwable explain(Throwable failure) throws ReflectiveOperationException {
+        return failure;
+    }
+
     /** Returns the engine's error for a statement that is not supported, which it never retries. */
     static Throwable refusal(String message) throws ReflectiveOperationException {
         Object code = Guards.spi("StandardErrorCode").getField("NOT_SUPPORTED").get(null);

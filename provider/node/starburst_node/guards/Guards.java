@@ -63,16 +63,28 @@ final class Guards {
         Class<?> metadata = spi("connector.ConnectorMetadata");
         return (T) Proxy.newProxyInstance(Guards.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
             var call = new Call(target, method, arguments, catalog);
-            for (Guard guard : guards) {
-                if (catalog != null && guard.watches(call)) {
-                    guard.check(call);
-                }
-            }
+            var watching = new ArrayList<>(guards);
+            watching.removeIf(guard -> catalog == null || !guard.watches(call));
+            Object result = run(call, watching);
             Class<?> returned = method.getReturnType();
             if (returned == connector) {
-                return guarded(call.proceed(), connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
+                return guarded(result, connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
             }
-            return returned == metadata ? guarded(call.proceed(), metadata, catalog) : call.proceed();
+            return returned == metadata ? guarded(result, metadata, catalog) : result;
         });
+    }
+
+    private static Object run(Call call, List<Guard> guards) throws Throwable {
+        try {
+            for (Guard guard : guards) {
+                guard.check(call);
+            }
+            return call.proceed();
+        } catch (Throwable failure) {
+            for (Guard guard : guards) {
+                failure = guard.explain(failure);
+            }
+            throw failure;
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
  * dropped one with its name.
  */
 final class HiveColumns extends Guard {
+    // Hive reads ORC by position too, but its files have names, which Iceberg's `migrate` and other engines use.
     private static final Set<String> BY_POSITION = Set.of("CSV", "RCBINARY", "RCTEXT", "REGEX", "SEQUENCEFILE", "TEXTFILE");
 
     HiveColumns() {
@@ -22,7 +23,7 @@ final class HiveColumns extends Guard {
             return;
         }
         boolean isRename = call.name().equals("renameColumn");
-        if (isRename && isReadByPosition(call, Call.ask(call.target, "getTableMetadata", call.arguments[0], table))) {
+        if (isRename && isReadByPosition(Call.ask(call.target, "getTableMetadata", call.arguments[0], table))) {
             return;
         }
         throw refusal("Cannot " + (isRename ? "rename" : "drop") + " a column of this Hive table, because its files stay "
@@ -30,17 +31,15 @@ final class HiveColumns extends Guard {
     }
 
     /** A partition can have another format than its table, and the metastore knows a bucket's columns by name. */
-    private static boolean isReadByPosition(Call call, Object metadata) throws Throwable {
+    private static boolean isReadByPosition(Object metadata) throws Throwable {
         var properties = (Map<?, ?>) Call.ask(metadata, "getProperties");
         if (isSet(properties.get("partitioned_by")) || isSet(properties.get("bucketed_by"))) {
             return false;
         }
-        String format = String.valueOf(properties.get("format"));
-        boolean usesOrcNames = isSet(call.catalog.get("hive.orc.use-column-names")) || isSet(properties.get("transactional"));
-        return BY_POSITION.contains(format) || format.equals("ORC") && !usesOrcNames;
+        return BY_POSITION.contains(String.valueOf(properties.get("format")));
     }
 
     private static boolean isSet(Object value) {
-        return value instanceof Collection ? !((Collection<?>) value).isEmpty() : Boolean.parseBoolean(String.valueOf(value).trim());
+        return value != null && !((Collection<?>) value).isEmpty();
     }
 }

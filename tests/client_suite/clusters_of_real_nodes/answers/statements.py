@@ -59,9 +59,12 @@ def failures(trino: Trino, judge: PostgreSql, wrong: set[str]) -> Iterator[str]:
             if line.source == "postgresql" and (judged := line.answer(judge)) != line.right:
                 yield f"{where} PostgreSQL gives {judged}, not {line.right}"
             hive = {name: f"files.{trino.schema}.{name}{line.number}" for name in "gh"}
-            answer = line.answer(trino, folder=f"{trino.folder}/{line.number}", **hive)
+            folders = {"folder": f"{trino.folder}/{line.number}", "managed": f"{trino.folder}/h{line.number}"}
+            answer = line.answer(trino, **hive, **folders)
         except RefusedError as error:
-            yield f"{where} fails: {error}"
+            # Without this guard, a lost table or Trino's own message is the wrong result.
+            if line.state not in wrong or line.issue != "table-folders":
+                yield f"{where} fails: {error}"
             continue
         if line.state not in wrong and answer != line.right:
             yield f"{where} gives {answer}, not {line.right}"

@@ -12,7 +12,7 @@ fn refuses(cluster: &Cluster, sql: &str, words: &str) -> Result<()> {
 }
 
 pub fn hive_columns_stay(cluster: &Cluster, can_write: bool) -> Result<()> {
-    for format in ["ORC", "PARQUET"] {
+    for format in ["RCBINARY", "PARQUET"] {
         let columns = "name VARCHAR, ssn VARCHAR, city VARCHAR";
         cluster.query(&format!("CREATE TABLE hive.sales.in_{format} ({columns}) WITH (format = '{format}')"))?;
         if can_write {
@@ -21,8 +21,9 @@ pub fn hive_columns_stay(cluster: &Cluster, can_write: bool) -> Result<()> {
         refuses(cluster, &format!("ALTER TABLE hive.sales.in_{format} DROP COLUMN ssn"), "would be misread")?;
     }
     refuses(cluster, "ALTER TABLE hive.sales.in_parquet RENAME COLUMN city TO town", "would be misread")?;
-    cluster.query("ALTER TABLE hive.sales.in_orc RENAME COLUMN city TO town")?;
-    let rows = cluster.query("SELECT town FROM hive.sales.in_orc UNION ALL SELECT city FROM hive.sales.in_parquet")?;
+    cluster.query("ALTER TABLE hive.sales.in_rcbinary RENAME COLUMN city TO town")?;
+    let rows =
+        cluster.query("SELECT town FROM hive.sales.in_rcbinary UNION ALL SELECT city FROM hive.sales.in_parquet")?;
     ensure!(rows == vec![json!(["Rome"]); 2 * usize::from(can_write)], "{rows:?}");
     Ok(())
 }

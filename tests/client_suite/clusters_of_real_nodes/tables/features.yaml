@@ -44,6 +44,18 @@ schema:
       - CREATE OR REPLACE TABLE t AS SELECT true AS flag
       - sql: SELECT * FROM t
         rows: [[true]]
+  - name: orphan files beside another table
+    connectors: [iceberg]
+    session: remove_orphan_files_min_retention=0s
+    steps:
+      - CREATE TABLE t WITH (location = '@folder/t') AS SELECT 1 AS id
+      - file: t/data/orphan.parquet
+        text: left by a failed write
+      - CREATE TABLE u WITH (location = '@folder/t/u') AS SELECT 2 AS id
+      - ALTER TABLE t EXECUTE remove_orphan_files(retention_threshold => '0s')
+      - deleted: t/data/orphan.parquet
+      - sql: SELECT id FROM t UNION ALL SELECT id FROM u ORDER BY 1
+        rows: [[1], [2]]
   - name: take another folder
     connectors: [iceberg, delta]
     steps:
@@ -89,7 +101,7 @@ schema:
   - name: add and rename columns
     connectors: [hive]
     steps:
-      - CREATE TABLE t AS SELECT 1 AS id, 'a' AS name
+      - CREATE TABLE t WITH (format = 'RCBINARY') AS SELECT 1 AS id, 'a' AS name
       - ALTER TABLE t ADD COLUMN day date
       - ALTER TABLE t RENAME COLUMN name TO label
       - sql: SELECT id, label, day FROM t

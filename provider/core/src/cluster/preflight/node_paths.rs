@@ -142,11 +142,16 @@ fn check(
         }
         let same_name = files.into_iter().flatten().find(|file| file.rsplit('/').next() == place.rsplit('/').next());
         let instead = match same_name {
-            Some(file) => format!("use {file}"),
-            None => "remove the property, add the file below `etc/` in a configuration folder, or create it in a bootstrap script".to_owned(),
+            Some(file) => Message::new(format!("use {file}")),
+            None if name.ends_with("spiller-spill-path") => {
+                Message::new("give workers a path below /data, and set ").field(&ec2::WORKER_VOLUME_SIZE_GIB)
+            }
+            None => Message::new(
+                "remove the property, add the file below `etc/` in a configuration folder, or create it in a bootstrap script",
+            ),
         };
         let message = format!("{subject}{name} names {}, which the nodes do not have", shortened(place));
-        found.warn_at(&PATH_NOT_ON_NODES, path.clone(), Message::new(message), Message::new(instead));
+        found.warn_at(&PATH_NOT_ON_NODES, path.clone(), Message::new(message), instead);
     }
 }
 
