@@ -18,7 +18,8 @@ async fn a_cluster_is_made_scaled_and_removed() -> Result<()> {
     let planned = bench.plan(&three_workers()).await?;
     assert_eq!(planned.action, Action::Create);
     let summaries: Vec<&str> = planned.diagnostics.iter().map(|told| told.summary.as_str()).collect();
-    assert_eq!(summaries, ["What the cluster costs (suite-dev-joint)", "The cluster has no catalog (suite-dev-joint)"]);
+    let expected = ["What the cluster costs", "The cluster has no catalog", "Known bugs of this release of Trino"];
+    assert_eq!(summaries, expected.map(|summary| format!("{summary} (suite-dev-joint)")));
     assert_eq!(planned.state["stack_name"], STACK);
     ensure!(is_unknown(&planned.state["coordinator_url"]), "{}", planned.state);
     let made = bench.apply(&three_workers()).await?;
