@@ -1341,7 +1341,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 6ed5009a0ef9d01e20299c373a2cedcf243be852ee4955b481de07e35fd200e8 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 80664f1cdab0a43407aa788fc6ea3e755b514daf04d99fe0d90674be565361cb && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -4008,6 +4008,7 @@ Resources:
         from starburst_node.node import tolerated
         from starburst_node.render import alluxio as render
         from starburst_node.render import properties
+        from starburst_node.render.catalogs import CACHE
         from starburst_node.render.memory import Shares
         from starburst_node.settings import TrinoSettings
         from starburst_node.system import alluxio, files, machine, web
@@ -4074,7 +4075,7 @@ Resources:
                 if self._lacks_proxy_folder:
                     self._lacks_proxy_folder = False
                     with tolerated("the S3 interface of Alluxio was not prepared"):
-                        alluxio.create_proxy_folder(self._settings.bucket)
+                        alluxio.create_proxy_folder(f"{CACHE}/{self._settings.bucket}")
                 with tolerated("Alluxio's settings were not recorded"):
                     files.update(PROVEN, self._digest, reader="root")
                 return None
@@ -5436,6 +5437,7 @@ Resources:
             "DeletionVectors": DELTA,
             "HiveBuckets": HIVE,
             "HiveColumns": HIVE,
+            "NestedFolders": HIVE + ICEBERG + DELTA,
             "ReadOnlyIceberg": ICEBERG,
             "RepeatedCommits": ICEBERG,
             "TableFolders": ICEBERG + DELTA,
@@ -5443,7 +5445,10 @@ Resources:
 
         OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
 
-        OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"), "TracingFileSystemFactory": ICEBERG}
+        OF_PLUGINS = {
+            "CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"),
+            "TracingFileSystemFactory": HIVE + ICEBERG + DELTA,
+        }
 
         EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
 
@@ -8290,6 +8295,133 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/FolderOwners.java <<'EOF'
+        import io.trino.filesystem.FileIterator;
+        import io.trino.filesystem.Location;
+        import io.trino.filesystem.TrinoFileSystem;
+        import io.trino.spi.TrinoException;
+        import io.trino.spi.connector.*;
+        import java.io.IOException;
+        import java.util.Map;
+        import java.util.Optional;
+        import java.util.Set;
+        import software.amazon.awssdk.core.exception.SdkServiceException;
+
+
+        record FolderOwners(ConnectorMetadata metadata, ConnectorSession session, TrinoFileSystem files, boolean isHive, Map<String, String> schemaFolders) {
+            private static final String S3 = "s3://";
+
+            private static final int SEARCHED_FILES = 1000;
+
+
+            static String folder(Object location) {
+                return location == null ? "" : location.toString().replaceFirst("^s3[an]://", S3).replaceFirst("/*$", "/");
+            }
+
+            String defaultFolder(SchemaTableName table) {
+                String parent = schemaFolder(table.getSchemaName());
+                return parent.isEmpty() ? "" : parent + table.getTableName() + "/";
+            }
+
+
+            String find(String folder, SchemaTableName table, boolean asksAllSchemas) throws IOException {
+                if (!folder.startsWith(S3)) {
+                    return null;
+                }
+                for (int end = folder.indexOf('/', S3.length()) + 1; end < folder.length(); end = folder.indexOf('/', end) + 1) {
+                    String parent = folder.substring(0, end);
+                    if (hasFile(parent + "_delta_log/", ".json")) {
+                        return "the Delta Lake table at " + parent + ", whose DROP TABLE or VACUUM";
+                    }
+
+                    boolean isIcebergs = folder.startsWith("data/", end) || folder.startsWith("metadata/", end);
+                    if (isIcebergs && hasFile(parent + "metadata/", ".metadata.json")) {
+                        return "the Iceberg table at " + parent + ", whose DROP TABLE";
+                    }
+                }
+                return findHiveTable(folder, table, asksAllSchemas);
+            }
+
+
+            private String findHiveTable(String folder, SchemaTableName table, boolean asksAllSchemas) {
+                Set<String> schemas = Set.copyOf(metadata.listSchemaNames(session));
+                schemaFolders.keySet().retainAll(schemas);
+                for (String schema : schemas) {
+                    boolean isLikely = folder.contains("/" + schema + "/") || folder.contains("/" + schema + ".db/")
+                            || (table != null && schema.equals(table.getSchemaName()));
+                    if (isLikely || (asksAllSchemas && !schemaFolders.containsKey(schema))) {
+                        schemaFolders.put(schema, schemaFolder(schema));
+                    }
+                    String parent = schemaFolders.getOrDefault(schema, "");
+                    String name = !parent.isEmpty() && folder.startsWith(parent) ? folder.substring(parent.length()).split("/", -1)[0] : "";
+                    var other = name.matches("[a-z0-9_-]+") ? new SchemaTableName(schema, name) : null;
+                    if (other != null && !other.equals(table) && isManagedByHive(other)) {
+                        return other + ", whose DROP TABLE";
+                    }
+                }
+                return null;
+            }
+
+            private String schemaFolder(String schema) {
+                try {
+                    return folder(metadata.getSchemaProperties(session, schema).get("location"));
+                } catch (RuntimeException error) {
+                    if (error instanceof SchemaNotFoundException || isDenied(error)) {
+                        return "";
+                    }
+                    throw error;
+                }
+            }
+
+
+            private boolean isManagedByHive(SchemaTableName table) {
+                try {
+                    if (metadata.redirectTable(session, table).isPresent()) {
+                        return !isHive;
+                    }
+                    var handle = metadata.getTableHandle(session, table, Optional.empty(), Optional.empty());
+                    return handle != null && handle.getClass().getSimpleName().equals("HiveTableHandle")
+                            && metadata.getTableMetadata(session, handle).getProperties().get("external_location") == null;
+                } catch (TrinoException error) {
+                    if (error.getErrorCode().getName().equals("UNSUPPORTED_TABLE_TYPE")) {
+                        return !isHive;
+                    }
+                    if (isDenied(error)) {
+                        return false;
+                    }
+                    throw error;
+                }
+            }
+
+            private boolean hasFile(String folder, String ending) throws IOException {
+                try {
+                    FileIterator listed = files.listFiles(Location.of(folder));
+                    for (int count = 0; count < SEARCHED_FILES && listed.hasNext(); count++) {
+                        Location file = listed.next().location();
+                        if (file.fileName().endsWith(ending) && file.toString().equals(folder + file.fileName())) {
+                            return true;
+                        }
+                    }
+                } catch (IOException | RuntimeException error) {
+                    if (!isDenied(error)) {
+                        throw error;
+                    }
+                }
+                return false;
+            }
+
+
+            private static boolean isDenied(Throwable error) {
+                return error != null && (error.getClass().getSimpleName().equals("AccessDeniedException")
+                        || (error instanceof SdkServiceException service && service.statusCode() == 403)
+                        || isDenied(error.getCause()));
+            }
+        }
+        EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/guards/GlueCommits.java <<'EOF'
         import com.amazonaws.AmazonServiceException;
         import com.amazonaws.AmazonWebServiceRequest;
@@ -8403,6 +8535,11 @@ Resources:
                 this.methods = List.of(methods);
             }
 
+
+            Guard forTransaction() {
+                return this;
+            }
+
             boolean watches(Call call) {
                 return methods.contains(call.name()) && call.method.getDeclaringClass().getSimpleName().equals("ConnectorMetadata");
             }
@@ -8423,14 +8560,13 @@ Resources:
             }
         }
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/guards/Guards.java <<'EOF'
+        import static java.util.stream.Collectors.toList;
+
         import java.lang.reflect.Proxy;
         import java.util.ArrayList;
         import java.util.Arrays;
+        import java.util.HashMap;
         import java.util.List;
         import java.util.Map;
         import java.util.ResourceBundle;
@@ -8444,6 +8580,7 @@ Resources:
 
             static final String SPI = ResourceBundle.getBundle("starburst-engine").getString("spi");
             private static final ResourceBundle LISTED = ResourceBundle.getBundle("starburst-guards");
+            static final String CONNECTOR = "connector.name";
 
             private Guards() {}
 
@@ -8453,7 +8590,7 @@ Resources:
                     requireMethods();
                     var guarded = new ArrayList<T>();
                     for (T factory : factories) {
-                        guarded.add(guarded(factory, spi("connector.ConnectorFactory"), null));
+                        guarded.add(guarded(factory, spi("connector.ConnectorFactory"), null, List.of()));
                     }
                     return guarded;
                 } catch (ReflectiveOperationException error) {
@@ -8487,20 +8624,21 @@ Resources:
 
 
             @SuppressWarnings("unchecked")
-            private static <T> T guarded(T target, Class<?> type, Map<?, ?> catalog) throws ReflectiveOperationException {
-                List<Guard> guards = newGuards();
-                Class<?> connector = spi("connector.Connector");
-                Class<?> metadata = spi("connector.ConnectorMetadata");
+            private static <T> T guarded(T target, Class<?> type, Map<?, ?> catalog, List<Guard> guards) {
                 return (T) Proxy.newProxyInstance(Guards.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     var call = new Call(target, method, arguments, catalog);
-                    var watching = new ArrayList<>(guards);
-                    watching.removeIf(guard -> catalog == null || !guard.watches(call));
-                    Object result = run(call, watching);
+                    Object result = run(call, guards.stream().filter(guard -> guard.watches(call)).collect(toList()));
                     Class<?> returned = method.getReturnType();
-                    if (returned == connector) {
-                        return guarded(result, connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
+                    switch (returned.getSimpleName()) {
+                        case "Connector":
+                            var properties = new HashMap<Object, Object>((Map<?, ?>) call.argument(Map.class));
+                            properties.put(CONNECTOR, Call.ask(proxy, "getName"));
+                            return guarded(result, returned, properties, newGuards());
+                        case "ConnectorMetadata":
+                            return guarded(result, returned, catalog, guards.stream().map(Guard::forTransaction).collect(toList()));
+                        default:
+                            return result;
                     }
-                    return returned == metadata ? guarded(result, metadata, catalog) : result;
                 });
             }
 
@@ -8606,6 +8744,83 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/NestedFolders.java <<'EOF'
+        import io.trino.filesystem.TrinoFileSystemFactory;
+        import io.trino.filesystem.tracing.TracingFileSystemFactory;
+        import io.trino.spi.connector.*;
+        import java.util.Map;
+        import java.util.Objects;
+        import java.util.Optional;
+        import java.util.concurrent.ConcurrentHashMap;
+
+
+
+
+
+        final class NestedFolders extends Guard {
+            private static final String LOCATION = "location";
+            private static final String DATA_LOCATION = "data_location";
+            private final TrinoFileSystemFactory fileSystems;
+            private final Map<String, String> schemaFolders = new ConcurrentHashMap<>();
+
+            NestedFolders() throws ReflectiveOperationException {
+                super("createSchema", "createTable", "beginCreateTable", "createMaterializedView", "setTableProperties");
+
+                var created = (ThreadLocal<?>) TracingFileSystemFactory.class.getField("CREATED").get(null);
+                fileSystems = (TrinoFileSystemFactory) created.get();
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                var metadata = (ConnectorMetadata) call.target;
+                var session = call.argument(ConnectorSession.class);
+                var files = Objects.requireNonNull(fileSystems, "the guard table-folders does not fit this release").create(session.getIdentity());
+                var owners = new FolderOwners(metadata, session, files, "hive".equals(call.catalog.get(Guards.CONNECTOR)), schemaFolders);
+                switch (call.name()) {
+                    case "createSchema" -> {
+                        String folder = FolderOwners.folder(call.argument(Map.class).get(LOCATION));
+
+                        refuse(folder, folder.isEmpty() ? null : owners.find(folder + "*/", null, true));
+                    }
+                    case "createMaterializedView" -> checkTable(owners, call.argument(SchemaTableName.class), call.argument(Map.class));
+                    case "setTableProperties" -> {
+                        if (call.argument(Map.class).get(DATA_LOCATION) instanceof Optional<?> data && data.isPresent()) {
+                            var table = metadata.getTableMetadata(session, call.argument(ConnectorTableHandle.class));
+                            checkData(owners, table.getTable(), FolderOwners.folder(table.getProperties().get(LOCATION)), data.get());
+                        }
+                    }
+                    default -> {
+                        var table = call.argument(ConnectorTableMetadata.class);
+                        checkTable(owners, table.getTable(), table.getProperties());
+                    }
+                }
+            }
+
+            private static void checkTable(FolderOwners owners, SchemaTableName name, Map<?, ?> properties) throws Throwable {
+
+                if (properties.get("external_location") != null) {
+                    return;
+                }
+                boolean isChosen = properties.get(LOCATION) != null;
+                String folder = isChosen ? FolderOwners.folder(properties.get(LOCATION)) : owners.defaultFolder(name);
+                refuse(folder, owners.find(folder, name, isChosen));
+                checkData(owners, name, folder, properties.get(DATA_LOCATION));
+            }
+
+            private static void checkData(FolderOwners owners, SchemaTableName name, String own, Object location) throws Throwable {
+                String folder = FolderOwners.folder(location);
+                if (own.isEmpty() || !folder.startsWith(own)) {
+                    refuse(folder, owners.find(folder, name, true));
+                }
+            }
+
+            private static void refuse(String folder, String owner) throws Throwable {
+                if (owner != null) {
+                    throw refusal("The location " + folder + " is in the folder of " + owner + " would delete it. Choose another location");
+                }
+            }
+        }
+        EOF
         cat >starburst_node/guards/ReadOnlyIceberg.java <<'EOF'
         import java.util.Set;
         import java.util.regex.Pattern;
@@ -8654,6 +8869,11 @@ Resources:
             }
 
             @Override
+            Guard forTransaction() {
+                return new RepeatedCommits();
+            }
+
+            @Override
             void check(Call call) throws Throwable {
                 if (hasBegun.getAndSet(true)) {
                     throw refusal("The commit failed, and a retry could add the rows twice. The query's failed task has the cause. "
@@ -8684,14 +8904,12 @@ Resources:
         }
         EOF
         cat >starburst_node/guards/TableFolders.java <<'EOF'
-        import io.trino.spi.TrinoException;
         import io.trino.spi.connector.*;
         import io.trino.spi.type.BigintType;
         import java.util.HashMap;
         import java.util.List;
         import java.util.Map;
         import java.util.Optional;
-
 
 
 
@@ -8715,9 +8933,7 @@ Resources:
                 boolean hasQuery = call.name().equals("beginCreateTable");
                 int mode = call.indexOf(hasQuery ? boolean.class : SaveMode.class);
                 boolean replaces = call.arguments[mode].equals(hasQuery ? true : SaveMode.REPLACE);
-                var table = call.argument(ConnectorTableMetadata.class);
-                var name = table.getTable();
-                checkParents(metadata, session, name, table.getProperties().get(LOCATION));
+                var name = call.argument(ConnectorTableMetadata.class).getTable();
 
                 if (replaces && metadata.getTableHandle(session, name, Optional.empty(), Optional.empty()) == null) {
                     call.arguments[mode] = hasQuery ? false : SaveMode.FAIL;
@@ -8731,39 +8947,8 @@ Resources:
                 return parts.length < 2 ? failure : refusal(parts[0] + ". Choose an empty folder, or set no location");
             }
 
-
-            private static void checkParents(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Object location) throws Throwable {
-                if (location == null) {
-                    return;
-                }
-                String path = withoutSlash(location) + "/";
-                for (String schema : metadata.listSchemaNames(session)) {
-                    boolean isNamed = schema.equals(name.getSchemaName()) || path.contains("/" + schema + "/") || path.contains("/" + schema + ".db/");
-                    Object home = isNamed ? metadata.getSchemaProperties(session, schema).get(LOCATION) : null;
-                    String prefix = home == null ? path : withoutSlash(home) + "/";
-                    String folder = path.startsWith(prefix) ? path.substring(prefix.length()).split("/", -1)[0] : "";
-                    if (folder.matches("[a-z0-9_]+") && isOfOtherConnector(metadata, session, new SchemaTableName(schema, folder))) {
-                        throw refusal("Cannot create a table in the folder of " + schema + "." + folder + ", whose DROP TABLE would delete it. "
-                                + "Choose another folder, or set no location");
-                    }
-                }
-            }
-
-            private static boolean isOfOtherConnector(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name) {
-                try {
-                    metadata.getTableHandle(session, name, Optional.empty(), Optional.empty());
-                    return metadata.redirectTable(session, name).isPresent();
-                } catch (TrinoException error) {
-                    if (!error.getErrorCode().getName().equals("UNSUPPORTED_TABLE_TYPE")) {
-                        throw error;
-                    }
-                    return true;
-                }
-            }
-
             private static void checkView(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Map<?, ?> ofView) throws Throwable {
                 Object location = ofView.get(LOCATION);
-                checkParents(metadata, session, name, location);
                 if (location == null) {
                     return;
                 }
@@ -8806,12 +8991,15 @@ Resources:
 
 
         public final class TracingFileSystemFactory implements TrinoFileSystemFactory {
+
+            public static final ThreadLocal<TrinoFileSystemFactory> CREATED = new ThreadLocal<>();
             private final Tracer tracer;
             private final TrinoFileSystemFactory files;
 
             public TracingFileSystemFactory(Tracer tracer, TrinoFileSystemFactory files) {
                 this.tracer = tracer;
                 this.files = files;
+                CREATED.set(this);
             }
 
             @Override
@@ -8827,11 +9015,11 @@ Resources:
             private static TrinoFileSystem guarded(TrinoFileSystem files) {
                 return proxy(TrinoFileSystem.class, (proxy, method, arguments) -> {
                     String name = method.getName();
-                    if (name.equals("deleteDirectory") && isCalledBy(frame -> frame.getClassName().startsWith("io.trino.plugin.iceberg."))) {
+                    if (name.equals("deleteDirectory") && isCalledBy(TracingFileSystemFactory::isIcebergs)) {
                         deleteTable(files, (Location) arguments[0]);
                         return null;
                     }
-                    if (name.equals("listFiles") && isCalledBy(frame -> frame.getMethodName().equals("executeTableExecute"))) {
+                    if (name.equals("listFiles") && isCalledBy(frame -> isIcebergs(frame) && frame.getMethodName().equals("executeTableExecute"))) {
                         return listTable(files, (Location) arguments[0]);
                     }
                     try {
@@ -8861,6 +9049,10 @@ Resources:
                     FileIterator rest = metadata.hasNext() ? metadata : data;
                     return method.getName().equals("hasNext") ? rest.hasNext() : rest.next();
                 });
+            }
+
+            private static boolean isIcebergs(StackWalker.StackFrame frame) {
+                return frame.getClassName().startsWith("io.trino.plugin.iceberg.");
             }
 
             private static boolean isCalledBy(Predicate<StackWalker.StackFrame> caller) {
@@ -8908,6 +9100,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -9198,10 +9394,6 @@ Resources:
         # Default Alluxio package: URI and SHA-256. Upstream publishes no checksum; this one is from Homebrew's formula.
         https://downloads.alluxio.io/downloads/files/2.9.4/alluxio-2.9.4-bin.tar.gz 21ec1fbe838a998d3bfd1072b07fbcac0919052c810df49d006f89b52d471b4b
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/packages/engines.txt <<'EOF'
         # The query engines, and what each of their releases needs and supports. The plugin and the nodes both read this table.
         # Sources: the engines' release notes and source code.
@@ -9244,8 +9436,6 @@ Resources:
         capability iceberg-rest trino prestodb:288-
         # MySQL Connector/J 5.1 does not check the server's name.
         capability mysql-verify trino
-        # Nodes can make these releases' commits to AWS Glue conditional. PrestoDB 0.297 has version 2 of the SDK for Glue.
-        capability glue-sdk-v1 prestodb:287-296
 
         # Capabilities that change the configuration or the calls of a node.
         capability openmetrics trino
@@ -9519,6 +9709,7 @@ Resources:
         optimizer-rules ReplaceRedundantJoinWithSource 30988 trino:400-483
         hive-columns HiveColumns - trino prestodb prestosql
         table-folders TableFolders - trino:440-
+        table-folders NestedFolders - trino:440-
         table-folders TracingFileSystemFactory - trino:440-
         repeated-commits RepeatedCommits 31246 trino:455-483
         deletion-vectors DeletionVectors 30343,30985,31252,31253 trino:454-483
@@ -9586,6 +9777,10 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
+  NodeScript7J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -9894,10 +10089,6 @@ Resources:
 
             return files.read(paths.S3_MAPPING) == catalogs.NO_MAPPING
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/preload/warming.py <<'EOF'
 
 
@@ -10340,6 +10531,10 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/service.py <<'EOF'
 
 
@@ -10711,10 +10906,6 @@ Resources:
                     if newer.exists():
                         newer.replace(older)
         EOF
-  NodeScript7K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/relay/server.py <<'EOF'
 
 
@@ -11081,6 +11272,10 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -11416,10 +11611,6 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -11754,6 +11945,10 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -11849,12 +12044,13 @@ Resources:
                 return _merge_jvm_config(own, text)
             if not name.endswith(".properties"):
                 return text
-            if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
+            written = properties.read(text)
+            if written.get("hive.security", "legacy").strip().lower() != "legacy":
 
                 own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
 
-            own = properties.without(own, [new for old, new in RENAMED.items() if old in properties.read(text)])
-            return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
+            own = properties.without(own, [new for old, new in RENAMED.items() if old in written])
+            return text.removesuffix("\n") + "\n" + properties.without(own, written)
 
 
         def _merge_jvm_config(own, text):
@@ -12158,10 +12354,6 @@ Resources:
             queued = queue.get("maxQueued", DEFAULT_MAX_QUEUED)
             return {"name": name, "softMemoryLimit": "100%", "hardConcurrencyLimit": queue["maxRunning"], "maxQueued": queued}
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/log_excerpt.py <<'EOF'
 
 
@@ -12441,6 +12633,10 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/metastore.py <<'EOF'
 
 
@@ -12888,10 +13084,6 @@ Resources:
             kept = {name: value for name, value in fields.items() if value is not None}
             return json.dumps(kept, ensure_ascii=False, separators=(",", ":"))
         EOF
-  NodeScript7N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/s3_settings.py <<'EOF'
 
 
@@ -13201,6 +13393,10 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -13816,10 +14012,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioWrites.java <<'EOF'
         import com.amazonaws.Request;
         import com.amazonaws.SdkClientException;
@@ -14045,6 +14237,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/PreloadedFolders.java <<'EOF'
         import java.io.IOException;
         import java.nio.file.Files;
@@ -14209,10 +14405,10 @@ Resources:
             tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
 
 
-        def create_proxy_folder(bucket):
+        def create_proxy_folder(bucket_url):
 
             user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
-            web.request(f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3/{bucket}", "HEAD", headers=user, timeout=30)
+            web.request(bucket_url, "HEAD", headers=user, timeout=30)
 
 
         def start_load(path):
@@ -14543,10 +14739,6 @@ Resources:
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/certificates.py <<'EOF'
 
 
@@ -14815,6 +15007,10 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
+  NodeScript7Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -15397,10 +15593,6 @@ Resources:
             sign = 1 if shown["ExecMainCode"] == "1" else -1
             return ServiceState(shown["ActiveState"] == "active", int(shown["NRestarts"]), sign * int(shown["ExecMainStatus"]))
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/metadata.py <<'EOF'
 
 
@@ -15731,6 +15923,10 @@ Resources:
                 except process.ProcessError as error:
                     raise NodeError(f"the rules cannot be checked: {error}") from None
         EOF
+  NodeScript7R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/s3.py <<'EOF'
 
 
@@ -15977,10 +16173,6 @@ Resources:
                 properties.strip(),
             )
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -16487,6 +16679,10 @@ Resources:
             if errors:
                 raise errors[min(errors)]
         EOF
+  NodeScript7S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -16682,10 +16878,6 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
-  NodeScript7S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -17182,6 +17374,10 @@ Resources:
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
                 return status == READY_STATUS
         EOF
+  NodeScript7T:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -17238,10 +17434,6 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
-  NodeScript7T:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 

@@ -19,6 +19,7 @@ from tests.world import COORDINATOR, PLACE, PROJECT, WORKER, OnNode
 
 TRINO = releases.trino(483)
 CACHE = "io/trino/filesystem/cache/CacheFileSystemFactory.class"
+FOLDERS = ["TableFolders=table-folders", "NestedFolders=table-folders"]
 TRACING = "io/trino/filesystem/tracing/TracingFileSystemFactory.class"
 RULES = (
     "io/trino/sql/ir/optimizer/rule/SimplifyContinuousInValues.class",
@@ -95,9 +96,9 @@ class Placement(WithPackage):
 
     def test_coordinators_guard_each_connector(self):
         self.boot()
-        self.assertEqual(self.listed("hive"), ["HiveColumns=hive-columns"])
-        self.assertEqual(self.listed("iceberg"), ["TableFolders=table-folders", "RepeatedCommits=repeated-commits"])
-        self.assertEqual(self.listed("delta-lake"), ["TableFolders=table-folders", "DeletionVectors=deletion-vectors"])
+        self.assertEqual(self.listed("hive"), ["HiveColumns=hive-columns", "NestedFolders=table-folders"])
+        self.assertEqual(self.listed("iceberg"), [*FOLDERS, "RepeatedCommits=repeated-commits"])
+        self.assertEqual(self.listed("delta-lake"), [*FOLDERS, "DeletionVectors=deletion-vectors"])
         self.assertEqual(self.entry("plugin/hive/trino-services.jar", SERVICES.format(TRINO.spi)), "GuardedAPlugin\n")
         self.assertIn("GuardedAPlugin extends io.a.APlugin", self.javac.call_args.args[2]["GuardedAPlugin"])
         self.boot(WORKER)
@@ -107,7 +108,7 @@ class Placement(WithPackage):
         self.boot(engine=releases.trino(484))
         self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", CACHE), "old")
         self.assertEqual(self.entry("lib/io.trino_trino-main-483.jar", RULES[0]), "old")
-        self.assertEqual(self.listed("iceberg"), ["TableFolders=table-folders"])
+        self.assertEqual(self.listed("iceberg"), FOLDERS)
         self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", TRACING), "new")
 
     def test_iceberg_commits_are_conditional_or_refused(self):
@@ -172,7 +173,7 @@ class Failures(WithPackage):
     def test_a_disabled_guard_is_left_out(self):
         self.broken = {"HiveColumns", "CacheFileSystemFactory"}
         self.boot(disabled_guards="cache-keys,hive-columns")
-        self.assertEqual(self.listed("hive"), [])
+        self.assertEqual(self.listed("hive"), ["NestedFolders=table-folders"])
         self.assertIn("TableFolders=table-folders", self.listed("iceberg"))
 
     def test_a_missing_route_to_alluxio_shows_in_the_status(self):

@@ -273,10 +273,7 @@ pub const GUARD_RISKS: [(&str, &str); 11] = [
     ),
     ("optimizer-rules", "IN and CASE can match NULL, and FULL JOIN can lose a row"),
     ("hive-columns", "after DROP COLUMN or RENAME COLUMN, a Hive table can show NULL or another column's values"),
-    (
-        "table-folders",
-        "a new Iceberg table can take another table's folder, and dropping it deletes that table's files",
-    ),
+    ("table-folders", "two tables can share a folder, so that dropping one deletes the other's files"),
     ("repeated-commits", "with task retries, a write to an Iceberg table can add its rows twice"),
     ("deletion-vectors", "a Delta Lake table with deletion vectors can lose rows, keep deleted ones or double them"),
     ("iceberg-commits", "PrestoDB and PrestoSQL can lose one of two concurrent commits to an Iceberg table"),

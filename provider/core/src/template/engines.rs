@@ -1,6 +1,7 @@
 //! The query engines and their capabilities, from the table that the nodes read too: `packages/engines.txt`.
 
 const TABLE: &str = include_str!("../../../node/starburst_node/packages/engines.txt");
+const WORKAROUNDS: &str = include_str!("../../../node/starburst_node/packages/workarounds.txt");
 const TRINO: &str = "trino";
 const PRESTODB: &str = "prestodb";
 
@@ -24,8 +25,6 @@ pub enum Capability {
     Delta,
     /// Iceberg tables in AWS Glue.
     IcebergGlue,
-    /// A client for AWS Glue from version 1 of the AWS SDK, whose commits nodes can make conditional.
-    GlueSdkV1,
     /// Iceberg REST catalogs.
     IcebergRest,
     /// A MySQL driver that checks the server's name.
@@ -64,7 +63,6 @@ impl Capability {
             Self::Oidc => ("capability", "oidc"),
             Self::Delta => ("capability", "delta"),
             Self::IcebergGlue => ("capability", "iceberg-glue"),
-            Self::GlueSdkV1 => ("capability", "glue-sdk-v1"),
             Self::IcebergRest => ("capability", "iceberg-rest"),
             Self::MysqlVerify => ("capability", "mysql-verify"),
             Self::CertificateReload => ("capability", "certificate-reload"),
@@ -169,6 +167,16 @@ impl Engine {
         self.values(kind).any(|value| value == name)
     }
 
+    /// Returns whether nodes add a guard to this release, by its name in `presto.disabledGuards` or by one of its classes.
+    #[must_use]
+    pub fn gets_guard(self, name: &str) -> bool {
+        WORKAROUNDS.lines().any(|line| {
+            let columns = Vec::from_iter(line.split(' '));
+            matches!(columns.as_slice(), [guard, class, _issue, releases @ ..]
+                if [*guard, *class].contains(&name) && releases.iter().any(|releases| self.is_in(releases)))
+        })
+    }
+
     /// Returns the SHA-256 of the published archive, if the table has it.
     pub(super) fn sha256(self) -> Option<&'static str> {
         self.values("sha256").next()
@@ -240,6 +248,13 @@ mod tests {
             let engine = Engine::of_package(&format!("https://packages.example/{file}"));
             assert_eq!(engine.map(|engine| (engine.distribution, engine.release)), expected, "{file}");
         }
+    }
+
+    #[test]
+    fn guards_cover_their_releases() {
+        let gets = |engine: Engine| ["deletion-vectors", "GlueCommits"].map(|name| engine.gets_guard(name));
+        let all = [Engine::trino(453), Engine::trino(454), Engine::trino(484), Engine::prestodb(296)].map(gets);
+        assert_eq!(all, [[false, false], [true, false], [false, false], [false, true]]);
     }
 
     #[test]

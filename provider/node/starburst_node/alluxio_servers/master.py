@@ -16,6 +16,7 @@ from starburst_node.facts import Leader, Place
 from starburst_node.node import tolerated
 from starburst_node.render import alluxio as render
 from starburst_node.render import properties
+from starburst_node.render.catalogs import CACHE
 from starburst_node.render.memory import Shares
 from starburst_node.settings import TrinoSettings
 from starburst_node.system import alluxio, files, machine, web
@@ -82,7 +83,7 @@ class Master(Server):
         if self._lacks_proxy_folder:
             self._lacks_proxy_folder = False
             with tolerated("the S3 interface of Alluxio was not prepared"):
-                alluxio.create_proxy_folder(self._settings.bucket)
+                alluxio.create_proxy_folder(f"{CACHE}/{self._settings.bucket}")
         with tolerated("Alluxio's settings were not recorded"):
             files.update(PROVEN, self._digest, reader="root")
         return None

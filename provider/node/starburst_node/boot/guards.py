@@ -17,6 +17,7 @@ OF_CONNECTORS = {
     "DeletionVectors": DELTA,
     "HiveBuckets": HIVE,
     "HiveColumns": HIVE,
+    "NestedFolders": HIVE + ICEBERG + DELTA,
     "ReadOnlyIceberg": ICEBERG,
     "RepeatedCommits": ICEBERG,
     "TableFolders": ICEBERG + DELTA,
@@ -24,7 +25,10 @@ OF_CONNECTORS = {
 # Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
 OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
 # Replacements for classes of plugins, on all nodes.
-OF_PLUGINS = {"CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"), "TracingFileSystemFactory": ICEBERG}
+OF_PLUGINS = {
+    "CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"),
+    "TracingFileSystemFactory": HIVE + ICEBERG + DELTA,
+}
 # The remaining guards replace classes of the server, and these with `DisabledRule.java`.
 EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
 

@@ -1,12 +1,17 @@
 import java.util.List;
 
-/** Checks a connector's calls before they happen. Each transaction has its own instances. */
+/** Checks a connector's calls before they happen. Each catalog has its own instances. */
 abstract class Guard {
     /** The methods of `ConnectorMetadata` that it relies on. The engine does not start if one is missing. */
     final List<String> methods;
 
     Guard(String... methods) {
         this.methods = List.of(methods);
+    }
+
+    /** Returns the instance for one transaction. */
+    Guard forTransaction() {
+        return this;
     }
 
     boolean watches(Call call) {

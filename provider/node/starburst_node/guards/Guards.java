@@ -1,6 +1,9 @@
+import static java.util.stream.Collectors.toList;
+
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ResourceBundle;
@@ -14,6 +17,7 @@ final class Guards {
     // The node program writes these files. The second has a line CLASS=NAME for each guard of the plugin.
     static final String SPI = ResourceBundle.getBundle("starburst-engine").getString("spi");
     private static final ResourceBundle LISTED = ResourceBundle.getBundle("starburst-guards");
+    static final String CONNECTOR = "connector.name";
 
     private Guards() {}
 
@@ -23,7 +27,7 @@ final class Guards {
             requireMethods();
             var guarded = new ArrayList<T>();
             for (T factory : factories) {
-                guarded.add(guarded(factory, spi("connector.ConnectorFactory"), null));
+                guarded.add(guarded(factory, spi("connector.ConnectorFactory"), null, List.of()));
             }
             return guarded;
         } catch (ReflectiveOperationException error) {
@@ -57,20 +61,21 @@ final class Guards {
 
     /** A factory creates connectors, and a connector creates the metadata of each transaction. All get a proxy. */
     @SuppressWarnings("unchecked")
-    private static <T> T guarded(T target, Class<?> type, Map<?, ?> catalog) throws ReflectiveOperationException {
-        List<Guard> guards = newGuards();
-        Class<?> connector = spi("connector.Connector");
-        Class<?> metadata = spi("connector.ConnectorMetadata");
+    private static <T> T guarded(T target, Class<?> type, Map<?, ?> catalog, List<Guard> guards) {
         return (T) Proxy.newProxyInstance(Guards.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
             var call = new Call(target, method, arguments, catalog);
-            var watching = new ArrayList<>(guards);
-            watching.removeIf(guard -> catalog == null || !guard.watches(call));
-            Object result = run(call, watching);
+            Object result = run(call, guards.stream().filter(guard -> guard.watches(call)).collect(toList()));
             Class<?> returned = method.getReturnType();
-            if (returned == connector) {
-                return guarded(result, connector, Map.<Object, Object>copyOf((Map<?, ?>) call.argument(Map.class)));
+            switch (returned.getSimpleName()) {
+                case "Connector":
+                    var properties = new HashMap<Object, Object>((Map<?, ?>) call.argument(Map.class));
+                    properties.put(CONNECTOR, Call.ask(proxy, "getName"));
+                    return guarded(result, returned, properties, newGuards());
+                case "ConnectorMetadata":
+                    return guarded(result, returned, catalog, guards.stream().map(Guard::forTransaction).collect(toList()));
+                default:
+                    return result;
             }
-            return returned == metadata ? guarded(result, metadata, catalog) : result;
         });
     }
 

@@ -12,6 +12,11 @@ final class RepeatedCommits extends Guard {
     }
 
     @Override
+    Guard forTransaction() {
+        return new RepeatedCommits();
+    }
+
+    @Override
     void check(Call call) throws Throwable {
         if (hasBegun.getAndSet(true)) {
             throw refusal("The commit failed, and a retry could add the rows twice. The query's failed task has the cause. "

@@ -1,4 +1,3 @@
-import io.trino.spi.TrinoException;
 import io.trino.spi.connector.*;
 import io.trino.spi.type.BigintType;
 import java.util.HashMap;
@@ -8,8 +7,7 @@ import java.util.Optional;
 
 /**
  * Keeps a new table or materialized view out of a folder that has files, which it would replace or its DROP would
- * delete. The connectors have that check, but skip it with OR REPLACE and for materialized views. Also keeps it out of a
- * Hive table's folder, which the metastore deletes with that table.
+ * delete. The connectors have that check, but skip it with OR REPLACE and for materialized views.
  */
 final class TableFolders extends Guard {
     private static final String LOCATION = "location";
@@ -29,9 +27,7 @@ final class TableFolders extends Guard {
         boolean hasQuery = call.name().equals("beginCreateTable");
         int mode = call.indexOf(hasQuery ? boolean.class : SaveMode.class);
         boolean replaces = call.arguments[mode].equals(hasQuery ? true : SaveMode.REPLACE);
-        var table = call.argument(ConnectorTableMetadata.class);
-        var name = table.getTable();
-        checkParents(metadata, session, name, table.getProperties().get(LOCATION));
+        var name = call.argument(ConnectorTableMetadata.class).getTable();
         // A table that exists keeps its location.
         if (replaces && metadata.getTableHandle(session, name, Optional.empty(), Optional.empty()) == null) {
             call.arguments[mode] = hasQuery ? false : SaveMode.FAIL;
@@ -45,39 +41,8 @@ final class TableFolders extends Guard {
         return parts.length < 2 ? failure : refusal(parts[0] + ". Choose an empty folder, or set no location");
     }
 
-    /** A managed Hive table is at SCHEMA'S LOCATION/NAME. To save calls, this asks only for schemas that the path names. */
-    private static void checkParents(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Object location) throws Throwable {
-        if (location == null) {
-            return;
-        }
-        String path = withoutSlash(location) + "/";
-        for (String schema : metadata.listSchemaNames(session)) {
-            boolean isNamed = schema.equals(name.getSchemaName()) || path.contains("/" + schema + "/") || path.contains("/" + schema + ".db/");
-            Object home = isNamed ? metadata.getSchemaProperties(session, schema).get(LOCATION) : null;
-            String prefix = home == null ? path : withoutSlash(home) + "/";
-            String folder = path.startsWith(prefix) ? path.substring(prefix.length()).split("/", -1)[0] : "";
-            if (folder.matches("[a-z0-9_]+") && isOfOtherConnector(metadata, session, new SchemaTableName(schema, folder))) {
-                throw refusal("Cannot create a table in the folder of " + schema + "." + folder + ", whose DROP TABLE would delete it. "
-                        + "Choose another folder, or set no location");
-            }
-        }
-    }
-
-    private static boolean isOfOtherConnector(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name) {
-        try {
-            metadata.getTableHandle(session, name, Optional.empty(), Optional.empty());
-            return metadata.redirectTable(session, name).isPresent();
-        } catch (TrinoException error) {
-            if (!error.getErrorCode().getName().equals("UNSUPPORTED_TABLE_TYPE")) {
-                throw error;
-            }
-            return true;
-        }
-    }
-
     private static void checkView(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName name, Map<?, ?> ofView) throws Throwable {
         Object location = ofView.get(LOCATION);
-        checkParents(metadata, session, name, location);
         if (location == null) {
             return;
         }

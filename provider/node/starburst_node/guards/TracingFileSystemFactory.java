@@ -19,12 +19,15 @@ import java.util.function.Predicate;
  * two folders that Iceberg writes to.
  */
 public final class TracingFileSystemFactory implements TrinoFileSystemFactory {
+    // The connector that this thread has just created uses this factory. `NestedFolders` takes it from here.
+    public static final ThreadLocal<TrinoFileSystemFactory> CREATED = new ThreadLocal<>();
     private final Tracer tracer;
     private final TrinoFileSystemFactory files;
 
     public TracingFileSystemFactory(Tracer tracer, TrinoFileSystemFactory files) {
         this.tracer = tracer;
         this.files = files;
+        CREATED.set(this);
     }
 
     @Override
@@ -40,11 +43,11 @@ public final class TracingFileSystemFactory implements TrinoFileSystemFactory {
     private static TrinoFileSystem guarded(TrinoFileSystem files) {
         return proxy(TrinoFileSystem.class, (proxy, method, arguments) -> {
             String name = method.getName();
-            if (name.equals("deleteDirectory") && isCalledBy(frame -> frame.getClassName().startsWith("io.trino.plugin.iceberg."))) {
+            if (name.equals("deleteDirectory") && isCalledBy(TracingFileSystemFactory::isIcebergs)) {
                 deleteTable(files, (Location) arguments[0]);
                 return null;
             }
-            if (name.equals("listFiles") && isCalledBy(frame -> frame.getMethodName().equals("executeTableExecute"))) {
+            if (name.equals("listFiles") && isCalledBy(frame -> isIcebergs(frame) && frame.getMethodName().equals("executeTableExecute"))) {
                 return listTable(files, (Location) arguments[0]);
             }
             try {
@@ -74,6 +77,10 @@ public final class TracingFileSystemFactory implements TrinoFileSystemFactory {
             FileIterator rest = metadata.hasNext() ? metadata : data;
             return method.getName().equals("hasNext") ? rest.hasNext() : rest.next();
         });
+    }
+
+    private static boolean isIcebergs(StackWalker.StackFrame frame) {
+        return frame.getClassName().startsWith("io.trino.plugin.iceberg.");
     }
 
     private static boolean isCalledBy(Predicate<StackWalker.StackFrame> caller) {

@@ -92,12 +92,13 @@ def _merge_file(name: str, own: str, text: str) -> str:
         return _merge_jvm_config(own, text)
     if not name.endswith(".properties"):
         return text
-    if properties.read(text).get("hive.security", "legacy").strip().lower() != "legacy":
+    written = properties.read(text)
+    if written.get("hive.security", "legacy").strip().lower() != "legacy":
         # Presto refuses these with any other access control.
         own = properties.without(own, [key for key in properties.read(own) if key.startswith("hive.allow-")])
     # Trino rejects a property set under both names.
-    own = properties.without(own, [new for old, new in RENAMED.items() if old in properties.read(text)])
-    return text.removesuffix("\n") + "\n" + properties.without(own, properties.read(text))
+    own = properties.without(own, [new for old, new in RENAMED.items() if old in written])
+    return text.removesuffix("\n") + "\n" + properties.without(own, written)
 
 
 def _merge_jvm_config(own: str, text: str) -> str:

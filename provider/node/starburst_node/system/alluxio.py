@@ -55,10 +55,10 @@ def exempt_proxy_folder_from_sync() -> None:
     tool(ADMIN_SHELL, "pathConf", "add", "--property", interval, "/.alluxio_s3_api_metadata")
 
 
-def create_proxy_folder(bucket: str) -> None:
+def create_proxy_folder(bucket_url: str) -> None:
     """The first request to any S3 proxy creates that folder. If several arrive at once, all but one fail."""
     user = {"Authorization": "AWS4-HMAC-SHA256 Credential=presto/"}
-    web.request(f"http://127.0.0.1:{CACHE_PORT}/api/v1/s3/{bucket}", "HEAD", headers=user, timeout=30)
+    web.request(bucket_url, "HEAD", headers=user, timeout=30)
 
 
 def start_load(path: str) -> None:

@@ -66,6 +66,21 @@ schema:
         fails: CREATE OR REPLACE
       - sql: SELECT * FROM t
         rows: [[1]]
+  - name: inside another table
+    connectors: [delta]
+    steps:
+      - CREATE TABLE t WITH (location = '@folder/t') AS SELECT 1 AS id
+      - sql: CREATE TABLE u WITH (location = '@folder/t/a/u') AS SELECT 2 AS id
+        fails: VACUUM would delete it
+      - sql: CREATE SCHEMA @schema_inner WITH (location = '@folder/t')
+        fails: VACUUM would delete it
+      - CREATE OR REPLACE TABLE t WITH (location = '@folder/t') AS SELECT 3 AS id
+  - name: inside a table of another catalog
+    connectors: [hive, iceberg]
+    steps:
+      - {file: t/_delta_log/00000000000000000000.json, text: '{}'}
+      - sql: CREATE SCHEMA @schema_inner WITH (location = '@folder/t/inner')
+        fails: VACUUM would delete it
   - name: rename a table
     connectors: [iceberg]
     steps: &rename

@@ -13,7 +13,7 @@ use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::template::{Capability, Engine, Feature, GUARDED, VERSION, releases};
+use crate::template::{Engine, Feature, GUARDED, VERSION, releases};
 
 /// Bugs of released versions, each with the versions that have it.
 const BUGS: [(RangeInclusive<u32>, &str); 21] = [
@@ -52,8 +52,7 @@ pub fn wrong_answers(inputs: &Inputs, engine: Option<Engine>, mode: Option<Cache
     let engine = engine.unwrap_or(Engine::trino(releases::DEFAULT));
     let (is_trino, is_prestodb) = (engine.trino_release().is_some(), engine.is_prestodb());
     let is_unfixed = is_trino && engine.release() < releases::FIXED;
-    let hive = !inputs.is(&hive_metastore::TYPE, "none") || may_have(inputs, "hive");
-    let (iceberg, delta) = (may_have(inputs, "iceberg"), may_have(inputs, "delta"));
+    let [hive, iceberg, delta] = ["hive", "iceberg", "delta"].map(|connector| may_have(inputs, connector));
     let all = [
         (
             is_unfixed && (hive || iceberg || delta),
@@ -81,7 +80,7 @@ pub fn wrong_answers(inputs: &Inputs, engine: Option<Engine>, mode: Option<Cache
             "a catalog of PrestoDB can use the S3 credentials of another",
         ),
         (
-            !is_trino && iceberg && !engine.supports(Capability::GlueSdkV1),
+            !is_trino && iceberg && !engine.gets_guard("GlueCommits"),
             "one of two concurrent commits to an Iceberg table can be lost",
         ),
         (
@@ -96,7 +95,8 @@ pub fn wrong_answers(inputs: &Inputs, engine: Option<Engine>, mode: Option<Cache
 pub(super) fn may_have(inputs: &Inputs, connector: &str) -> bool {
     let names_it = |line: &Line| matches!(line, Line::Property(name, value) if name == "connector.name" && value.starts_with(connector));
     let catalogs = inputs.written(&CATALOGS);
-    inputs.is_written(&presto::COORDINATOR_CONFIGURATION)
+    (connector == "hive" && !inputs.is(&hive_metastore::TYPE, "none"))
+        || inputs.is_written(&presto::COORDINATOR_CONFIGURATION)
         || catalogs.is_unknown()
         || connectors(catalogs).iter().any(|one| one.generated_lines("").iter().any(names_it))
 }

@@ -1,6 +1,6 @@
 //! Notes on what users can no longer do after a template upgrade, each with the input that restores it.
 
-use starburst_schema::fields::{access, alluxio, hive_metastore, presto};
+use starburst_schema::fields::{access, alluxio, presto};
 
 use super::template_bugs::may_have;
 use crate::cluster::api::{Plan, Prior, TemplateChange};
@@ -43,22 +43,15 @@ pub fn of(template: &TemplateChange, prior: &Prior, inputs: &Inputs) -> Vec<Mess
 pub fn refused_statements(inputs: &Inputs, plan: &Plan) -> Option<Message> {
     plan.template.versions().filter(|(before, after)| *before < GUARDED && *after >= GUARDED)?;
     let engine = plan.engine.unwrap_or(Engine::trino(releases::DEFAULT));
-    let has_hive = !inputs.is(&hive_metastore::TYPE, "none") || may_have(inputs, "hive");
+    let [hive, iceberg, delta] = ["hive", "iceberg", "delta"].map(|connector| may_have(inputs, connector));
     let all = [
-        ("hive-columns", has_hive, "DROP COLUMN and RENAME COLUMN where a Hive table's files would be misread"),
-        ("hive-buckets", has_hive && engine.is_prestodb(), "inserts into Hive tables with bucketing_version=2"),
-        (
-            "table-folders",
-            engine.trino_release().is_some() && may_have(inputs, "iceberg"),
-            "a new Iceberg table in a folder that has another table's files",
-        ),
-        (
-            "deletion-vectors",
-            engine.trino_release().is_some_and(|release| release < releases::FIXED) && may_have(inputs, "delta"),
-            "writes to Delta Lake tables with deletion vectors",
-        ),
+        ("hive-columns", hive, "DROP COLUMN and RENAME COLUMN where a Hive table's files would be misread"),
+        ("hive-buckets", hive, "inserts into Hive tables with bucketing_version=2"),
+        ("table-folders", hive || iceberg || delta, "a new table or schema in another table's folder"),
+        ("deletion-vectors", delta, "writes to Delta Lake tables with deletion vectors"),
     ];
-    let refused = all.iter().filter(|(guard, applies, _)| *applies && !disables(inputs, guard));
+    let refused =
+        all.iter().filter(|(guard, applies, _)| *applies && engine.gets_guard(guard) && !disables(inputs, guard));
     let refused = Vec::from_iter(refused.map(|(guard, _, statements)| format!("{statements} (`{guard}`)")));
     (!refused.is_empty()).then(|| {
         Message::new(format!("guards now refuse {}; see ", refused.join(", and "))).field(&presto::DISABLED_GUARDS)

@@ -17,7 +17,7 @@ use crate::cluster::plan::engine::current;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
-use crate::template::{Capability, Engine, Feature, GUARDED};
+use crate::template::{Engine, Feature, GUARDED};
 
 /// The kind of catalog that a bug affects.
 #[derive(Clone, Copy)]
@@ -37,13 +37,12 @@ struct Bug {
     /// Number of the issue or pull request in the engine's repository.
     issue: u32,
     effect: &'static str,
-    /// The guard that avoids it, and the first release that nodes add the guard to.
-    guard: Option<(&'static str, u32)>,
+    /// The guard that avoids it in the releases that get the guard.
+    guard: Option<&'static str>,
 }
 
-/// Must match `packages/workarounds.txt`.
-const DELETION_VECTORS: Option<(&str, u32)> = Some(("deletion-vectors", 454));
-const REPEATED_COMMITS: Option<(&str, u32)> = Some(("repeated-commits", 455));
+const DELETION_VECTORS: Option<&str> = Some("deletion-vectors");
+const REPEATED_COMMITS: Option<&str> = Some("repeated-commits");
 const ICEBERG_COMMITS: &str = "iceberg-commits";
 
 #[rustfmt::skip]
@@ -75,7 +74,7 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
         None => return,
     };
     let is_avoided = |bug: &Bug| {
-        is_guarded && bug.guard.is_some_and(|(guard, first)| engine.release() >= first && !disables(case.inputs, guard))
+        is_guarded && bug.guard.is_some_and(|guard| engine.gets_guard(guard) && !disables(case.inputs, guard))
     };
     let describe = |bugs: &[&Bug]| {
         let each = Vec::from_iter(bugs.iter().map(|bug| format!("{} ({repository}#{})", bug.effect, bug.issue)));
@@ -93,7 +92,7 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
             .partition(|bug| is_guarded && matches!(bug.affects, Affects::IcebergRetries));
         if let Some((message, fixed_in)) = describe(&refused) {
             let mut instead = Message::new("remove ").field(&presto::EXCHANGE_URI);
-            if let [Bug { guard: Some((guard, _)), .. }] = refused.as_slice()
+            if let [Bug { guard: Some(guard), .. }] = refused.as_slice()
                 && disables(case.inputs, guard)
             {
                 instead = instead.text(format!(", take `{guard}` out of ")).field(&presto::DISABLED_GUARDS);
@@ -123,7 +122,7 @@ enum Commits {
 
 impl Commits {
     fn of(inputs: &Inputs, engine: Option<Engine>, version: u32) -> Self {
-        let can_be_conditional = engine.is_some_and(|engine| engine.supports(Capability::GlueSdkV1));
+        let can_be_conditional = engine.is_some_and(|engine| engine.gets_guard("GlueCommits"));
         if disables(inputs, ICEBERG_COMMITS) || !Feature::ConditionalGlueCommits.is_in(version) {
             Self::Unsafe
         } else if can_be_conditional {

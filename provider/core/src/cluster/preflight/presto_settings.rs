@@ -35,7 +35,7 @@ const OF_PRESTODB: [(&str, &str); 4] = [
     ("iceberg.rest.", "use the property that starts with iceberg.rest-catalog."),
 ];
 /// Trino's names of connectors, and Presto's. Nodes translate those of `catalogs`.
-const CONNECTORS: [(&str, &str); 2] = [("hive", "hive-hadoop2"), ("delta_lake", "delta")];
+pub const CONNECTORS: [(&str, &str); 2] = [("hive", "hive-hadoop2"), ("delta_lake", "delta")];
 /// PrestoDB reads only one of each, and passwords need both.
 const LOGIN_FILES: [&str; 2] = ["etc/password-authenticator.properties", "etc/access-control.properties"];
 

@@ -7,6 +7,7 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{hive_metastore, presto};
 
 use super::configuration::catalog_files;
+use super::presto_settings::CONNECTORS;
 use super::{Case, files, s3_settings};
 use crate::cluster::inputs::catalogs::Line;
 use crate::cluster::inputs::connectors::connectors;
@@ -31,11 +32,8 @@ struct Catalog {
 impl Catalog {
     /// Returns the connector by PrestoDB's name. Nodes translate Trino's.
     fn connector(&self) -> &str {
-        match self.properties.get(CONNECTOR).map_or("", String::as_str) {
-            "hive" => "hive-hadoop2",
-            "delta_lake" => "delta",
-            other => other,
-        }
+        let written = self.properties.get(CONNECTOR).map_or("", String::as_str);
+        CONNECTORS.iter().find(|(of_trino, _)| *of_trino == written).map_or(written, |(_, own)| own)
     }
 }
 
