@@ -1,6 +1,7 @@
 //! States and stacks from released plugins keep working with this one. Recordings are always tested. The released
 //! executables are not in the repository: set `STARBURST_RELEASED_PLUGIN` to test with one.
 
+mod live;
 pub mod programs;
 mod recorded;
 

@@ -66,6 +66,13 @@ pub fn pulumi() -> Result<PathBuf> {
     Ok(folder()?.join(PULUMI_PLUGIN))
 }
 
+/// Returns a new folder that has this executable as the plugin.
+pub fn installed(executable: &Path) -> Result<tempfile::TempDir> {
+    let folder = tempfile::tempdir()?;
+    std::os::unix::fs::symlink(executable, folder.path().join(PULUMI_PLUGIN))?;
+    Ok(folder)
+}
+
 /// Builds the demo and the plugin, and returns the demo's executable.
 pub fn story() -> Result<PathBuf> {
     Ok(build(&[PULUMI_PLUGIN, STORY])?.join(STORY))

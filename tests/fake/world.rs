@@ -44,6 +44,8 @@ pub struct CallRecord {
 #[derive(Debug, Default)]
 struct Log {
     calls: Vec<CallRecord>,
+    /// See [`World::take_changes`].
+    changes: Option<Vec<(String, String, Value, Value)>>,
     repeated: usize,
     tokens: BTreeMap<String, (f64, Timestamp)>,
 }
@@ -260,10 +262,19 @@ impl World {
                 })
             }
         };
-        if answer.is_ok() {
+        if let Ok(answer) = &answer {
             self.note(service, action, params, "ok");
+            let is_read = service == "kms" || ["Describe", "Get", "List"].iter().any(|verb| action.starts_with(verb));
+            if let Some(changes) = self.log().changes.as_mut().filter(|_| !is_read) {
+                changes.push((service.to_owned(), action.to_owned(), params.clone(), answer.clone()));
+            }
         }
         answer
+    }
+
+    /// Returns service, action, request and answer of each change since this was last called, with their secrets.
+    pub fn take_changes(&self) -> Vec<(String, String, Value, Value)> {
+        self.log().changes.replace(Vec::new()).unwrap_or_default()
     }
 
     /// Handles an S3 request.

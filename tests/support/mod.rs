@@ -4,6 +4,7 @@ pub mod deployment;
 pub mod model_world;
 pub mod outside;
 pub mod pulumi;
+pub mod released;
 pub mod terraform;
 
 use serde_json::{Value as Json, json};

@@ -7,6 +7,7 @@ mod pulumi_cli;
 mod terraform_bench;
 mod terraform_cli;
 
+use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
@@ -46,18 +47,32 @@ impl Tool {
 
     /// Starts a simulator whose operations finish instantly, with an empty state.
     pub fn start(self) -> Result<Box<dyn Deployment>> {
+        self.start_on(self.instant_simulator())
+    }
+
+    /// Like [`Self::start`], for a real client with another executable of the plugin.
+    pub fn start_released(self, plugin: &Path) -> Result<Box<dyn Deployment>> {
+        let simulator = Simulator::serve(self.instant_simulator())?;
+        Ok(if self.is_pulumi() {
+            Box::new(pulumi_cli::PulumiCli::start(simulator, Some(plugin))?)
+        } else {
+            Box::new(terraform_cli::TerraformCli::start(simulator, Some(plugin))?)
+        })
+    }
+
+    fn instant_simulator(self) -> Arc<fake::World> {
         let config = match self {
             Self::Pulumi | Self::Terraform => fake::WorldConfig::real(600.0),
             Self::PulumiBench | Self::TerraformBench => fake::WorldConfig::simulated(&fake::SimClock::new()),
         };
-        self.start_on(fake::World::new(fake::WorldConfig { durations: model_world::instantly(), ..config }))
+        fake::World::new(fake::WorldConfig { durations: model_world::instantly(), ..config })
     }
 
     /// Starts with an empty state, on a simulator that other clients may use too.
     pub fn start_on(self, world: Arc<fake::World>) -> Result<Box<dyn Deployment>> {
         Ok(match self {
-            Self::Pulumi => Box::new(pulumi_cli::PulumiCli::start(Simulator::serve(world)?)?),
-            Self::Terraform => Box::new(terraform_cli::TerraformCli::start(Simulator::serve(world)?)?),
+            Self::Pulumi => Box::new(pulumi_cli::PulumiCli::start(Simulator::serve(world)?, None)?),
+            Self::Terraform => Box::new(terraform_cli::TerraformCli::start(Simulator::serve(world)?, None)?),
             Self::PulumiBench => Box::new(pulumi_bench::InProcess::start(world)?),
             Self::TerraformBench => Box::new(terraform_bench::InProcess::start(world)?),
         })
@@ -75,6 +90,13 @@ pub trait Deployment {
     fn destroy(&mut self, program: &Program) -> Result<Output>;
     fn import(&mut self, program: &Program, id: &str) -> Result<Output>;
     fn set_tainted(&mut self, is_tainted: bool) -> Result<()>;
+    fn tool(&self) -> Tool;
+    /// Replaces the state by one from [`Self::state`].
+    fn load(&mut self, state: &Json) -> Result<()>;
+    /// Returns a real client's state file, with its secrets in plaintext.
+    fn state(&self) -> Result<Json> {
+        anyhow::bail!("only a real client has a state file")
+    }
 }
 
 /// Runs a test on the bench of each front end.

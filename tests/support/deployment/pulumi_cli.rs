@@ -1,5 +1,6 @@
 //! The real `pulumi`, with a YAML program.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Result;
@@ -7,8 +8,9 @@ use real_clients::pulumi::SECRETS_PROVIDER;
 use real_clients::{PulumiProject, plugin};
 use serde_json::{Value as Json, json};
 use starburst_provider::pulumi::decode::UNKNOWN;
+use tempfile::TempDir;
 
-use super::{Deployment, Force, Output, Program, Simulator};
+use super::{Deployment, Force, Output, Program, Simulator, Tool};
 use crate::support::pulumi::{REGION, TYPE, URN};
 
 /// A resource of the engine that returns its input.
@@ -17,22 +19,29 @@ const STASH: &str = "pulumi:index:Stash";
 pub struct PulumiCli {
     project: PulumiProject,
     simulator: Simulator,
+    /// The folder of a released plugin.
+    released: Option<TempDir>,
 }
 
 impl PulumiCli {
-    pub fn start(simulator: Simulator) -> Result<Self> {
+    pub fn start(simulator: Simulator, released: Option<&Path>) -> Result<Self> {
         let mut environment = simulator.environment();
         environment.push((SECRETS_PROVIDER.to_owned(), format!("awskms://alias/pulumi?region={REGION}")));
         let empty = real_clients::Program::Yaml("name: suite\nruntime: yaml\n".to_owned());
-        Ok(Self { project: PulumiProject::new(empty, plugin::folder()?, &environment)?, simulator })
+        let released = released.map(plugin::installed).transpose()?;
+        let folder = released.as_ref().map_or(plugin::folder()?, TempDir::path);
+        Ok(Self { project: PulumiProject::new(empty, folder, &environment)?, simulator, released })
     }
 
     fn run(&mut self, program: &Program, resources: Json, command: &[&str]) -> Result<Output> {
-        let file = json!({
+        let folder = self.released.as_ref().map_or(plugin::folder()?, TempDir::path);
+        let mut file = json!({
             "name": "suite", "runtime": "yaml", "resources": resources,
-            "plugins": { "providers": [{ "name": "starburst", "path": plugin::folder()? }] },
-            "config": { "starburst:forbiddenAccountIds": { "value": program.forbidden_accounts() } },
+            "plugins": { "providers": [{ "name": "starburst", "path": folder }] },
         });
+        if self.released.is_none() {
+            file["config"] = json!({ "starburst:forbiddenAccountIds": { "value": program.forbidden_accounts() } });
+        }
         // Only the references that `resources` marks are interpolated.
         let text = serde_yaml_ng::to_string(&file)?.replace("${", "$${").replace("ref{", "${");
         std::fs::write(self.project.folder().join("Pulumi.yaml"), text)?;
@@ -92,6 +101,22 @@ impl Deployment for PulumiCli {
 
     fn set_tainted(&mut self, is_tainted: bool) -> Result<()> {
         self.project.run(&["state", if is_tainted { "taint" } else { "untaint" }, "--yes", URN])?.success().map(drop)
+    }
+
+    fn tool(&self) -> Tool {
+        Tool::Pulumi
+    }
+
+    fn load(&mut self, state: &Json) -> Result<()> {
+        let mut state = state.clone();
+        // The key of the stack that exported it does not exist here.
+        state["deployment"]["secrets_providers"] =
+            self.project.stack_export()?["deployment"]["secrets_providers"].take();
+        self.project.stack_import(&state)?.success().map(drop)
+    }
+
+    fn state(&self) -> Result<Json> {
+        self.project.stack_export_with_secrets()
     }
 
     fn import(&mut self, program: &Program, id: &str) -> Result<Output> {

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use anyhow::Result;
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value as Json, json};
 use starburst_schema::terraform::resource;
 use tokio::runtime::{Builder, Runtime};
@@ -104,6 +106,23 @@ impl Deployment for InProcess {
 
     fn set_tainted(&mut self, is_tainted: bool) -> Result<()> {
         self.bench.store(self.bench.stored().map(|stored| Stored { tainted: is_tainted, ..stored }));
+        Ok(())
+    }
+
+    fn tool(&self) -> super::Tool {
+        super::Tool::TerraformBench
+    }
+
+    fn load(&mut self, state: &Json) -> Result<()> {
+        let mut resources = state["resources"].as_array().into_iter().flatten();
+        let cluster = resources.find(|one| one["name"] == "joint").map_or(&Json::Null, |one| &one["instances"][0]);
+        self.bench.store(Some(Stored {
+            attributes: cluster["attributes"].to_string(),
+            version: cluster["schema_version"].as_i64().unwrap_or_default(),
+            private: STANDARD.decode(cluster["private"].as_str().unwrap_or_default())?,
+            identity: cluster["identity"].to_string(),
+            tainted: false,
+        }));
         Ok(())
     }
 

@@ -1,5 +1,6 @@
 //! The real `terraform`, with a configuration in JSON.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Result;
@@ -9,7 +10,7 @@ use serde_json::{Value as Json, json};
 use starburst_schema::naming::snake_case;
 use starburst_schema::terraform::resource;
 
-use super::{Deployment, Force, Output, Program, Simulator};
+use super::{Deployment, Force, Output, Program, Simulator, Tool};
 use crate::support::terraform::client::CLUSTER;
 use crate::support::terraform::snake;
 
@@ -18,17 +19,19 @@ const ADDRESS: &str = "starburst_presto_alluxio_cluster.joint";
 pub struct TerraformCli {
     project: TerraformProject,
     simulator: Simulator,
+    is_released: bool,
     has_saved_plan: bool,
     /// Changing it makes the output of `terraform_data.source` unknown.
     revision: u32,
 }
 
 impl TerraformCli {
-    pub fn start(simulator: Simulator) -> Result<Self> {
+    pub fn start(simulator: Simulator, released: Option<&Path>) -> Result<Self> {
         let required = json!({ "terraform": { "required_providers": { "starburst": { "source": plugin::SOURCE } } } });
         let options = ProjectOptions::new(Client::Terraform115, &[("required.tf.json", &required.to_string())]);
-        let project = TerraformProject::new(ProjectOptions { env: simulator.environment(), ..options })?;
-        Ok(Self { project, simulator, has_saved_plan: false, revision: 0 })
+        let plugin = released.map(Path::to_path_buf);
+        let project = TerraformProject::new(ProjectOptions { env: simulator.environment(), plugin, ..options })?;
+        Ok(Self { project, simulator, is_released: released.is_some(), has_saved_plan: false, revision: 0 })
     }
 
     fn write(&mut self, program: &Program) -> Result<()> {
@@ -42,8 +45,9 @@ impl TerraformCli {
         let triggers = Vec::from_iter(is_triggered.then_some("terraform_data.source"));
         cluster["lifecycle"] =
             json!({ "create_before_destroy": program.creates_first, "replace_triggered_by": triggers });
+        let settings = json!({ "forbidden_account_ids": program.forbidden_accounts() });
         let file = json!({
-            "provider": { "starburst": { "forbidden_account_ids": program.forbidden_accounts() } },
+            "provider": { "starburst": if self.is_released { json!({}) } else { settings } },
             "resource": { CLUSTER: { "joint": cluster }, "terraform_data": { "source": source } },
         });
         self.project.write("main.tf.json", &format!("{file:#}").replace("${", "$${").replace("ref{", "${"))
@@ -88,6 +92,18 @@ impl Deployment for TerraformCli {
 
     fn set_tainted(&mut self, is_tainted: bool) -> Result<()> {
         self.project.run(&[if is_tainted { "taint" } else { "untaint" }, ADDRESS])?.success().map(drop)
+    }
+
+    fn tool(&self) -> Tool {
+        Tool::Terraform
+    }
+
+    fn load(&mut self, state: &Json) -> Result<()> {
+        self.project.write("terraform.tfstate", &state.to_string())
+    }
+
+    fn state(&self) -> Result<Json> {
+        Ok(serde_json::from_str(&self.project.state_file())?)
     }
 
     fn import(&mut self, program: &Program, id: &str) -> Result<Output> {
