@@ -19,6 +19,7 @@ from tests.world import COORDINATOR, PLACE, PROJECT, WORKER, OnNode
 
 TRINO = releases.trino(483)
 CACHE = "io/trino/filesystem/cache/CacheFileSystemFactory.class"
+HIVE_FOLDERS = ["NestedFolders=table-folders", "ExternalPartitions=table-folders"]
 FOLDERS = ["TableFolders=table-folders", "NestedFolders=table-folders"]
 TRACING = "io/trino/filesystem/tracing/TracingFileSystemFactory.class"
 RULES = (
@@ -96,7 +97,7 @@ class Placement(WithPackage):
 
     def test_coordinators_guard_each_connector(self):
         self.boot()
-        self.assertEqual(self.listed("hive"), ["HiveColumns=hive-columns", "NestedFolders=table-folders"])
+        self.assertEqual(self.listed("hive"), ["HiveColumns=hive-columns", *HIVE_FOLDERS])
         self.assertEqual(self.listed("iceberg"), [*FOLDERS, "RepeatedCommits=repeated-commits"])
         self.assertEqual(self.listed("delta-lake"), [*FOLDERS, "DeletionVectors=deletion-vectors"])
         self.assertEqual(self.entry("plugin/hive/trino-services.jar", SERVICES.format(TRINO.spi)), "GuardedAPlugin\n")
@@ -173,7 +174,7 @@ class Failures(WithPackage):
     def test_a_disabled_guard_is_left_out(self):
         self.broken = {"HiveColumns", "CacheFileSystemFactory"}
         self.boot(disabled_guards="cache-keys,hive-columns")
-        self.assertEqual(self.listed("hive"), ["NestedFolders=table-folders"])
+        self.assertEqual(self.listed("hive"), HIVE_FOLDERS)
         self.assertIn("TableFolders=table-folders", self.listed("iceberg"))
 
     def test_a_missing_route_to_alluxio_shows_in_the_status(self):

@@ -15,6 +15,7 @@ HIVE, ICEBERG, DELTA = ("hive", "hive-hadoop2", "lakehouse"), ("iceberg", "lakeh
 # Subclasses of `Guard.java`, with their plugins. Only coordinators change tables.
 OF_CONNECTORS = {
     "DeletionVectors": DELTA,
+    "ExternalPartitions": HIVE,
     "HiveBuckets": HIVE,
     "HiveColumns": HIVE,
     "NestedFolders": HIVE + ICEBERG + DELTA,
