@@ -4,49 +4,34 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use fake_aws::World;
 use real_clients::terraform::ProjectOptions;
 use real_clients::{Client, TerraformProject};
-use regex::{Captures, Regex};
 use serde_json::{Value as Json, json};
-use starburst_core::ports::RequestText;
-use starburst_core::template::{NEWEST, capabilities};
+use starburst_core::template::{JSON, capabilities};
 
-use crate::demo::backend::Backend;
+use crate::demo::backend::{Backend, REGION};
 use crate::demo::driver::variables;
 
 const STACK: &str = "peer-dev";
 
-/// Returns the template and all its parameters, including those that carry the node script.
-fn request(backend: &Backend) -> RequestText {
+/// Uploads the template, and returns its URL and its parameters.
+fn request(backend: &Backend, simulator: &World) -> (String, BTreeMap<&'static str, Json>) {
     let ids = variables(backend);
-    let mut request = NEWEST.for_request(&BTreeMap::new(), &Json::Null);
-    for (name, value) in [
-        ("VPC", &ids["vpc_id"]),
-        ("Subnet", &ids["subnet_id"]),
-        ("SecurityGroups", &ids["security_group_ids"][0]),
-        ("WorkersCount", &json!("3")),
-        ("AlluxioS3RootMount", &ids["s3_root_mount"]),
-    ] {
-        request.parameters.insert(name.to_owned(), value.as_str().unwrap_or_default().to_owned());
-    }
-    request
-}
-
-/// Quotes each plain scalar with a colon. The YAML parser of the AWS provider 6 rejects some of them in flow style.
-fn quote_colons(template: &str) -> Result<String> {
-    let scalars = Regex::new(r#""(?:[^"\\]|\\.)*"|'[^']*'|(?<plain>[\w-]+(?::+[\w*/.-]+)+)"#)?;
-    let quoted = scalars.replace_all(template, |found: &Captures<'_>| match found.name("plain") {
-        Some(plain) => format!("'{}'", plain.as_str()),
-        None => found[0].to_owned(),
-    });
-    Ok(quoted.into_owned())
+    let parameters = [
+        ("VPC", ids["vpc_id"].clone()),
+        ("Subnet", ids["subnet_id"].clone()),
+        ("SecurityGroups", ids["security_group_ids"][0].clone()),
+        ("WorkersCount", json!("3")),
+        ("AlluxioS3RootMount", ids["s3_root_mount"].clone()),
+    ];
+    (simulator.host_template(REGION, JSON), parameters.into())
 }
 
 /// Returns the program, whose variable `tag` changes the stack in place. `mirror` contains the AWS provider.
 pub fn project(backend: &Backend, mirror: &Path) -> Result<TerraformProject> {
     let endpoint = backend.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("the endpoint")?.1;
-    let RequestText { body, parameters, .. } = request(backend);
-    let body = quote_colons(&body)?;
+    let (url, parameters) = request(backend, backend.world().context("the simulator")?);
     let program = json!({
         "terraform": { "required_providers": { "aws": { "source": "registry.terraform.io/hashicorp/aws" } } },
         "provider": { "aws": {
@@ -59,15 +44,14 @@ pub fn project(backend: &Backend, mirror: &Path) -> Result<TerraformProject> {
         "variable": { "tag": {} },
         "resource": { "aws_cloudformation_stack": { "joint": {
             "name": STACK,
-            "template_body": "${file(\"joint.yaml\")}",
+            "template_url": url,
             "capabilities": capabilities(),
-            // Read from a file, because Terraform would treat parts of the packed script as interpolations.
-            "parameters": "${jsondecode(file(\"parameters.json\"))}",
+            "parameters": parameters,
             "tags": { "environment": "${var.tag}" },
         } } },
     });
-    let (program, parameters) = (program.to_string(), json!(parameters).to_string());
-    let files = [("main.tf.json", program.as_str()), ("joint.yaml", &body), ("parameters.json", &parameters)];
+    let program = program.to_string();
+    let files = [("main.tf.json", program.as_str())];
     TerraformProject::new(ProjectOptions {
         env: backend.env(),
         mirror: Some(mirror.to_path_buf()),
@@ -78,20 +62,20 @@ pub fn project(backend: &Backend, mirror: &Path) -> Result<TerraformProject> {
 #[cfg(test)]
 mod tests {
     use anyhow::anyhow;
-    use fake_aws::{SimClock, World, WorldConfig};
+    use fake_aws::{SimClock, WorldConfig};
 
     use super::*;
     use crate::demo::Aws;
-    use crate::demo::backend::REGION;
 
     #[test]
     fn aws_provider_stack_can_be_created() -> Result<()> {
         let backend = Backend::start(Aws::Model, 600.0)?;
         let simulator = World::new(WorldConfig::simulated(&SimClock::new()));
-        let RequestText { body, parameters, .. } = request(&backend);
+        let (url, parameters) = request(&backend, &simulator);
         let parameters: Vec<Json> =
             parameters.iter().map(|(name, value)| json!({ "ParameterKey": name, "ParameterValue": value })).collect();
-        let create = json!({ "StackName": STACK, "TemplateBody": body, "Parameters": parameters, "Capabilities": capabilities() });
+        let create =
+            json!({ "StackName": STACK, "TemplateURL": url, "Parameters": parameters, "Capabilities": capabilities() });
         simulator.call("cloudformation", "CreateStack", create).map_err(|error| anyhow!("{error}"))?;
         simulator.settle(100_000);
         assert_eq!(simulator.stack_status(REGION, STACK).as_deref(), Some("CREATE_COMPLETE"));

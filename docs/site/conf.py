@@ -62,7 +62,7 @@ Stack statuses <reference/stack-statuses>
 Permissions <reference/permissions>
 Command line <reference/cli>
 Versions <reference/versions>
-Template versions <template-versions>
+Upgrading <upgrade>
 ```
 
 ```{toctree}

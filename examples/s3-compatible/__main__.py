@@ -16,6 +16,8 @@ cluster = starburst.PrestoAlluxioCluster(
         "access_key": config.require_secret("accessKey"),
         "secret_key": config.require_secret("secretKey"),
     },
+    # CloudFormation reads the cluster's template from Amazon S3.
+    stack={"asset_bucket": config.require("assetBucket")},
 )
 
 pulumi.export("coordinatorUrl", cluster.coordinator_url)

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 use starburst_core::ports::{LocalEntry, LocalFiles};
+use starburst_core::text;
 use walkdir::WalkDir;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, DateTime, System, ZipArchive, ZipWriter};
@@ -86,14 +87,12 @@ impl LocalFiles for ProgramFiles {
     }
 }
 
-/// Reads a text file, normalizing its encoding and line endings.
+/// Reads a text file.
 ///
 /// # Errors
 /// The file cannot be read.
 pub fn read_text(path: &Path) -> std::io::Result<String> {
-    let content = tidy::text(std::fs::read(path)?);
-    // Fall back to Latin-1 for invalid UTF-8.
-    Ok(String::from_utf8(content).unwrap_or_else(|error| error.as_bytes().iter().copied().map(char::from).collect()))
+    Ok(text::decode(&std::fs::read(path)?).into_owned())
 }
 
 fn normalize(entries: Vec<LocalEntry>) -> Vec<LocalEntry> {

@@ -5,6 +5,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
+use chrono::{DateTime, SecondsFormat};
 use starburst_core::failure::Client;
 use starburst_core::ports::{Clock as _, Progress, ProgressSink};
 use starburst_core::time::Timestamp;
@@ -110,29 +111,8 @@ fn line(time: Timestamp, stack: &str, text: &str) -> String {
 
 /// UTC with whole seconds: `2026-11-30T09:15:02Z`.
 pub(crate) fn rfc3339(time: Timestamp) -> String {
-    let seconds = time.0 / 1000;
-    let (mut day, second) = (seconds / 86_400, seconds % 86_400);
-    let mut year = 1970;
-    while day >= days_of(year) {
-        day -= days_of(year);
-        year += 1;
-    }
-    let february = days_of(year) - 337;
-    let mut month = 1;
-    for days in [31, february, 31, 30, 31, 30, 31, 31, 30, 31, 30] {
-        if day < days {
-            break;
-        }
-        day -= days;
-        month += 1;
-    }
-    let (hour, minute) = (second / 3600, second / 60 % 60);
-    format!("{year:04}-{month:02}-{:02}T{hour:02}:{minute:02}:{:02}Z", day + 1, second % 60)
-}
-
-fn days_of(year: u64) -> u64 {
-    let leap = year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400));
-    if leap { 366 } else { 365 }
+    let time = DateTime::from_timestamp_millis(time.0.cast_signed()).unwrap_or_default();
+    time.to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
 #[cfg(test)]

@@ -110,7 +110,7 @@ impl Session {
         let mut plan = cluster::plan_with_settings(settings.as_ref(), prior, inputs);
         let region = system_environment::region(&configured.config).filter(|_| !inputs.is_written(&fields::REGION));
         if let (Some(prior), Some(region)) = (prior, region) {
-            plan.violations.extend(cluster::account::region_mismatch(&prior.id, &region));
+            plan.violations.extend(cluster::live::account::region_mismatch(&prior.id, &region));
         }
         plan
     }

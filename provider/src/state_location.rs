@@ -72,7 +72,7 @@ impl Machine {
 
 /// Returns a best-effort identifier of the state. It contains no secrets, and only its digest leaves the plugin.
 #[must_use]
-pub fn of(client: Client, machine: &Machine) -> String {
+pub fn describe(client: Client, machine: &Machine) -> String {
     match client {
         Client::Pulumi => of_pulumi(machine),
         Client::Terraform => of_terraform(machine),
@@ -150,7 +150,7 @@ mod tests {
             std::fs::create_dir(folder.path().join(".terraform")).expect("the data folder");
             std::fs::write(folder.path().join(".terraform/terraform.tfstate"), recorded.to_string())
                 .expect("the record");
-            of(Client::Terraform, &Machine { folder: folder.path().to_owned(), ..Machine::default() })
+            describe(Client::Terraform, &Machine { folder: folder.path().to_owned(), ..Machine::default() })
         };
         assert_eq!(of_key("dev"), of_key("dev"));
         assert_ne!(of_key("dev"), of_key("prod"));
@@ -160,7 +160,7 @@ mod tests {
     #[test]
     fn workspaces_and_copies_of_a_folder_are_other_states() -> std::io::Result<()> {
         let (one, copy) = (tempfile::tempdir()?, tempfile::tempdir()?);
-        let of = |folder: &Path, variables: &[(&str, &str)]| of(Client::Terraform, &machine(folder, variables));
+        let of = |folder: &Path, variables: &[(&str, &str)]| describe(Client::Terraform, &machine(folder, variables));
         let before = of(one.path(), &[]);
         assert_eq!(before, of(one.path(), &[("TF_WORKSPACE", "default")]));
         assert_ne!(before, of(copy.path(), &[]));
@@ -175,7 +175,7 @@ mod tests {
     fn a_state_elsewhere_is_the_same_from_every_machine() -> std::io::Result<()> {
         let folder = tempfile::tempdir()?;
         let from = |host: &str| {
-            of(
+            describe(
                 Client::Terraform,
                 &Machine { host: host.to_owned(), folder: folder.path().to_owned(), ..Machine::default() },
             )
@@ -184,8 +184,9 @@ mod tests {
         std::fs::create_dir(folder.path().join(".terraform"))?;
         std::fs::write(folder.path().join(".terraform/terraform.tfstate"), "{}")?;
         assert_eq!(from("a"), from("b"));
-        let run =
-            |folder: &str| of(Client::Terraform, &machine(Path::new(folder), &[("TFC_WORKSPACE_SLUG", "org/prod")]));
+        let run = |folder: &str| {
+            describe(Client::Terraform, &machine(Path::new(folder), &[("TFC_WORKSPACE_SLUG", "org/prod")]))
+        };
         assert_eq!(run("/runs/1"), run("/runs/2"));
         Ok(())
     }
@@ -193,7 +194,7 @@ mod tests {
     #[test]
     fn backends_of_pulumi_differ_and_their_passwords_stay_out() -> std::io::Result<()> {
         let home = tempfile::tempdir()?;
-        let with = |variables: &[(&str, &str)]| of(Client::Pulumi, &machine(Path::new("/"), variables));
+        let with = |variables: &[(&str, &str)]| describe(Client::Pulumi, &machine(Path::new("/"), variables));
         let home_path = home.path().to_string_lossy().into_owned();
         assert_eq!(with(&[("PULUMI_HOME", &home_path)]), "pulumi::");
         std::fs::write(home.path().join("credentials.json"), r#"{"current": "file://~", "accessTokens": {"a": "t"}}"#)?;

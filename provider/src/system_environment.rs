@@ -56,7 +56,7 @@ impl Environment for SystemEnvironment {
     }
 
     fn state_location(&self, client: Client) -> String {
-        state_location::of(client, &Machine::here())
+        state_location::describe(client, &Machine::here())
     }
 
     async fn connect(&self, config: &Value) -> Result<Arc<dyn Connection>, Failure> {

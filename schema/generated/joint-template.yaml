@@ -1341,12 +1341,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 80664f1cdab0a43407aa788fc6ea3e755b514daf04d99fe0d90674be565361cb && exec bash node.sh boot
+        sha256sum node.sh | grep -q b569246f402d2e5afff7c59546453ecba1979de4cdb4ab1a194d3147cd8550df && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
-        [ "$plain" ] || start PackedNodeScript7{A..F} || plain=1
-        [ "$plain" ] && ! start NodeScript7{A..V} && plain=
+        [ "$plain" ] || start PackedNodeScript7{A..D} || plain=1
+        [ "$plain" ] && ! start NodeScript7{A..P} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -3401,7 +3401,6 @@ Resources:
         from starburst_node import catalog_files, paths, settings
         from starburst_node.boot import run as boot
         from starburst_node.node import Node
-        from starburst_node.relay import server as relay
         from starburst_node.system import files, log, waiting
         from starburst_node.system.aws import Aws
         from starburst_node.system.metadata import Metadata
@@ -3422,7 +3421,10 @@ Resources:
                 sys.stdout.write(status.describe(paths.RUN))
                 return 0
             if command == "relay":
-                return relay.run()
+
+                from starburst_node.relay import server
+
+                return server.run()
             if command == "catalogs":
                 catalog_files.serve(paths.HOME)
                 return 0
@@ -3985,10 +3987,6 @@ Resources:
         def _numbers(pattern, name):
             return [int(found[1]) for file in JOURNAL.glob(pattern) if (found := re.match(name, file.name))]
         EOF
-  NodeScript7B:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/alluxio_servers/master.py <<'EOF'
 
 
@@ -4376,6 +4374,10 @@ Resources:
             if first_rows == [[False]] and first_rows[0][0] is False:
                 raise NodeError("the result is false")
         EOF
+  NodeScript7B:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/blue_green/comparison.py <<'EOF'
 
 
@@ -4734,10 +4736,6 @@ Resources:
                 for group in remaining:
                     self._aws.delete_group(group.name)
         EOF
-  NodeScript7C:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/blue_green/worker.py <<'EOF'
 
 
@@ -5263,6 +5261,10 @@ Resources:
         def _resource(encryption):
             return {"starburst-encryption.properties": properties.write({"sse": encryption})}
         EOF
+  NodeScript7C:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/extensions.py <<'EOF'
 
 
@@ -5413,10 +5415,6 @@ Resources:
             searched = dict.fromkeys([*folders, paths.TRINO / "lib"])
             return list({jar.name: jar for folder in searched for jar in sorted(folder.glob("*.jar"))}.values())
         EOF
-  NodeScript7D:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/guards.py <<'EOF'
 
 
@@ -5435,6 +5433,7 @@ Resources:
 
         OF_CONNECTORS = {
             "DeletionVectors": DELTA,
+            "ExternalPartitions": HIVE,
             "HiveBuckets": HIVE,
             "HiveColumns": HIVE,
             "NestedFolders": HIVE + ICEBERG + DELTA,
@@ -5660,9 +5659,9 @@ Resources:
                 javas = {JAVA} if self._settings.has_alluxio else set()
                 if self._settings.version:
                     javas.add(releases.trino(self._settings.version).java)
-                proxy = ["haproxy"] if self._settings.role == "coordinator" else []
+                of_role = ["haproxy", "python3-cryptography", "python3-jwt"] if self._settings.role == "coordinator" else []
 
-                machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl", *proxy)
+                machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl", *of_role)
                 machine.add_user("presto", paths.HOME)
                 network.allow_low_ports()
                 for package in self._packages:
@@ -6089,10 +6088,6 @@ Resources:
                 shutil.chown(mounts[0], "presto")
             return folders
         EOF
-  NodeScript7E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/boot/superset.py <<'EOF'
 
 
@@ -6286,6 +6281,10 @@ Resources:
                 db.session.add(database)
             db.session.commit()
         EOF
+  NodeScript7D:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/boot/superset_config.py <<'EOF'
 
 
@@ -6713,10 +6712,6 @@ Resources:
             files.link(paths.CACHE, folder)
             return size - settings.share_of_alluxio(size)
         EOF
-  NodeScript7F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/catalog_files.py <<'EOF'
 
 
@@ -7513,6 +7508,10 @@ Resources:
             lost = min(missing for _, missing in looks)
             return State(looks, completed, lost), lost_by_restart + max(0, lost - state.counted)
         EOF
+  NodeScript7E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/decide/scaling.py <<'EOF'
 
 
@@ -7662,10 +7661,6 @@ Resources:
                     return create(distribution, int(found[1]))
             raise NodeError("presto.packageUri is not a package of Trino, Starburst, PrestoSQL or PrestoDB")
         EOF
-  NodeScript7G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/engines/base.py <<'EOF'
 
 
@@ -8295,6 +8290,29 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/ExternalPartitions.java <<'EOF'
+        import io.trino.spi.connector.*;
+
+
+        final class ExternalPartitions extends Guard {
+            ExternalPartitions() {
+                super("executeDelete");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                var table = call.argument(ConnectorTableHandle.class);
+                boolean applies = table.getClass().getSimpleName().equals("HiveTableHandle")
+                        && String.valueOf(call.catalog.get("hive.metastore")).toLowerCase().startsWith("glue")
+                        && !"true".equalsIgnoreCase(String.valueOf(call.catalog.get("hive.non-managed-table-writes-enabled")));
+                var metadata = (ConnectorMetadata) call.target;
+                if (applies && metadata.getTableMetadata(call.argument(ConnectorSession.class), table).getProperties().get("external_location") != null) {
+                    throw refusal("Cannot delete from an external Hive table, whose files may belong to another table. Call "
+                            + "system.unregister_partition to keep the files, or set hive.non-managed-table-writes-enabled to delete them");
+                }
+            }
+        }
+        EOF
         cat >starburst_node/guards/FolderOwners.java <<'EOF'
         import io.trino.filesystem.FileIterator;
         import io.trino.filesystem.Location;
@@ -8318,16 +8336,22 @@ Resources:
                 return location == null ? "" : location.toString().replaceFirst("^s3[an]://", S3).replaceFirst("/*$", "/");
             }
 
-            String defaultFolder(SchemaTableName table) {
+            String defaultFolder(SchemaTableName table, boolean isUnique) {
                 String parent = schemaFolder(table.getSchemaName());
-                return parent.isEmpty() ? "" : parent + table.getTableName() + "/";
+                return parent.isEmpty() ? "" : parent + table.getTableName() + (isUnique ? "-*/" : "/");
+            }
+
+            boolean exists(SchemaTableName table) {
+                return metadata.getMaterializedView(session, table).isPresent()
+                        || metadata.getTableHandle(session, table, Optional.empty(), Optional.empty()) != null;
             }
 
 
-            String find(String folder, SchemaTableName table, boolean asksAllSchemas) throws IOException {
+            String find(String folder, SchemaTableName table) throws IOException {
                 if (!folder.startsWith(S3)) {
                     return null;
                 }
+                readSchemas(folder, table);
                 for (int end = folder.indexOf('/', S3.length()) + 1; end < folder.length(); end = folder.indexOf('/', end) + 1) {
                     String parent = folder.substring(0, end);
                     if (hasFile(parent + "_delta_log/", ".json")) {
@@ -8336,30 +8360,45 @@ Resources:
 
                     boolean isIcebergs = folder.startsWith("data/", end) || folder.startsWith("metadata/", end);
                     if (isIcebergs && hasFile(parent + "metadata/", ".metadata.json")) {
-                        return "the Iceberg table at " + parent + ", whose DROP TABLE";
+                        return "the Iceberg table or materialized view at " + parent + ", whose DROP TABLE";
                     }
                 }
-                return findHiveTable(folder, table, asksAllSchemas);
+                String hiveTable = findHiveTable(folder, table);
+                return hiveTable == null ? null : hiveTable + (isHive ? "," : " if that is a managed one,") + " whose DROP TABLE";
             }
 
 
-            private String findHiveTable(String folder, SchemaTableName table, boolean asksAllSchemas) {
-                Set<String> schemas = Set.copyOf(metadata.listSchemaNames(session));
-                schemaFolders.keySet().retainAll(schemas);
-                for (String schema : schemas) {
-                    boolean isLikely = folder.contains("/" + schema + "/") || folder.contains("/" + schema + ".db/")
-                            || (table != null && schema.equals(table.getSchemaName()));
-                    if (isLikely || (asksAllSchemas && !schemaFolders.containsKey(schema))) {
-                        schemaFolders.put(schema, schemaFolder(schema));
-                    }
-                    String parent = schemaFolders.getOrDefault(schema, "");
+            String findInside(String folder, SchemaTableName table) {
+                return schemaFolders.entrySet().stream().filter(schema -> schema.getValue().startsWith(folder))
+                        .findAny().map(schema -> "the schema " + schema.getKey()).orElseGet(() -> findHiveTable(folder, table));
+            }
+
+
+            private String findHiveTable(String folder, SchemaTableName table) {
+                for (var schema : schemaFolders.entrySet()) {
+                    String parent = schema.getValue();
                     String name = !parent.isEmpty() && folder.startsWith(parent) ? folder.substring(parent.length()).split("/", -1)[0] : "";
-                    var other = name.matches("[a-z0-9_-]+") ? new SchemaTableName(schema, name) : null;
+                    var other = name.matches("[a-z0-9_-]+") ? new SchemaTableName(schema.getKey(), name) : null;
                     if (other != null && !other.equals(table) && isManagedByHive(other)) {
-                        return other + ", whose DROP TABLE";
+                        return "the Hive table " + other;
                     }
                 }
                 return null;
+            }
+
+
+            private void readSchemas(String folder, SchemaTableName table) {
+                Set<String> schemas = Set.copyOf(metadata.listSchemaNames(session));
+                schemaFolders.keySet().retainAll(schemas);
+                for (String schema : schemas) {
+                    String known = schemaFolders.get(schema);
+                    boolean mayMatter = known == null || (!known.isEmpty() && known.startsWith(folder))
+                            || folder.contains("/" + schema + "/") || folder.contains("/" + schema + ".db/")
+                            || (table != null && schema.equals(table.getSchemaName()));
+                    if (mayMatter) {
+                        schemaFolders.put(schema, schemaFolder(schema));
+                    }
+                }
             }
 
             private String schemaFolder(String schema) {
@@ -8418,10 +8457,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/guards/GlueCommits.java <<'EOF'
         import com.amazonaws.AmazonServiceException;
         import com.amazonaws.AmazonWebServiceRequest;
@@ -8560,6 +8595,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/guards/Guards.java <<'EOF'
         import static java.util.stream.Collectors.toList;
 
@@ -8745,9 +8784,11 @@ Resources:
         }
         EOF
         cat >starburst_node/guards/NestedFolders.java <<'EOF'
+        import io.trino.filesystem.Location;
         import io.trino.filesystem.TrinoFileSystemFactory;
         import io.trino.filesystem.tracing.TracingFileSystemFactory;
         import io.trino.spi.connector.*;
+        import java.util.List;
         import java.util.Map;
         import java.util.Objects;
         import java.util.Optional;
@@ -8760,6 +8801,7 @@ Resources:
         final class NestedFolders extends Guard {
             private static final String LOCATION = "location";
             private static final String DATA_LOCATION = "data_location";
+            private static final String ADVICE = ". Choose another location for the table or its schema (guard table-folders)";
             private final TrinoFileSystemFactory fileSystems;
             private final Map<String, String> schemaFolders = new ConcurrentHashMap<>();
 
@@ -8775,14 +8817,14 @@ Resources:
                 var metadata = (ConnectorMetadata) call.target;
                 var session = call.argument(ConnectorSession.class);
                 var files = Objects.requireNonNull(fileSystems, "the guard table-folders does not fit this release").create(session.getIdentity());
-                var owners = new FolderOwners(metadata, session, files, "hive".equals(call.catalog.get(Guards.CONNECTOR)), schemaFolders);
+                var owners = new FolderOwners(metadata, session, files, isHive(call), schemaFolders);
                 switch (call.name()) {
                     case "createSchema" -> {
                         String folder = FolderOwners.folder(call.argument(Map.class).get(LOCATION));
 
-                        refuse(folder, folder.isEmpty() ? null : owners.find(folder + "*/", null, true));
+                        refuseInside(folder, owners.find(folder.isEmpty() ? "" : folder + "*/", null));
                     }
-                    case "createMaterializedView" -> checkTable(owners, call.argument(SchemaTableName.class), call.argument(Map.class));
+                    case "createMaterializedView" -> checkTable(call, owners, call.argument(SchemaTableName.class), call.argument(Map.class));
                     case "setTableProperties" -> {
                         if (call.argument(Map.class).get(DATA_LOCATION) instanceof Optional<?> data && data.isPresent()) {
                             var table = metadata.getTableMetadata(session, call.argument(ConnectorTableHandle.class));
@@ -8791,32 +8833,55 @@ Resources:
                     }
                     default -> {
                         var table = call.argument(ConnectorTableMetadata.class);
-                        checkTable(owners, table.getTable(), table.getProperties());
+                        checkTable(call, owners, table.getTable(), table.getProperties());
                     }
                 }
             }
 
-            private static void checkTable(FolderOwners owners, SchemaTableName name, Map<?, ?> properties) throws Throwable {
+            private static boolean isHive(Call call) {
+                return "hive".equals(call.catalog.get(Guards.CONNECTOR));
+            }
 
-                if (properties.get("external_location") != null) {
+            private static void checkTable(Call call, FolderOwners owners, SchemaTableName name, Map<?, ?> properties) throws Throwable {
+                String external = FolderOwners.folder(properties.get("external_location"));
+                if (!external.isEmpty()) {
+
+                    refuseInside(external, external.endsWith("/_symlink_format_manifest/") ? null : owners.find(external + "*/", name));
                     return;
                 }
-                boolean isChosen = properties.get(LOCATION) != null;
-                String folder = isChosen ? FolderOwners.folder(properties.get(LOCATION)) : owners.defaultFolder(name);
-                refuse(folder, owners.find(folder, name, isChosen));
+
+                String format = String.valueOf(properties.containsKey("type") ? properties.get("type") : call.catalog.get(Guards.CONNECTOR));
+                boolean isHive = format.equalsIgnoreCase("hive");
+                boolean isUnique = !isHive && List.of("iceberg", "delta").stream()
+                        .noneMatch(prefix -> "false".equalsIgnoreCase(String.valueOf(call.catalog.get(prefix + ".unique-table-location"))));
+                String folder = properties.get(LOCATION) == null ? owners.defaultFolder(name, isUnique) : FolderOwners.folder(properties.get(LOCATION));
+
+                if (isHive || !owners.exists(name)) {
+                    refuseInside(folder, owners.find(folder, name));
+                    boolean isIceberg = format.equalsIgnoreCase("iceberg") || call.name().equals("createMaterializedView");
+                    for (String deleted : isIceberg ? List.of(folder + "data/", folder + "metadata/") : List.of(folder)) {
+                        String inner = folder.isEmpty() ? null : owners.findInside(deleted, name);
+                        if (inner != null) {
+                            throw refusal("The folder " + deleted + " belongs to " + inner + ", whose files the new table would delete" + ADVICE);
+                        }
+                    }
+                }
                 checkData(owners, name, folder, properties.get(DATA_LOCATION));
             }
 
             private static void checkData(FolderOwners owners, SchemaTableName name, String own, Object location) throws Throwable {
                 String folder = FolderOwners.folder(location);
-                if (own.isEmpty() || !folder.startsWith(own)) {
-                    refuse(folder, owners.find(folder, name, true));
+                if (folder.isEmpty() || (!own.isEmpty() && folder.startsWith(own))) {
+                    return;
                 }
+                refuseInside(folder, owners.find(folder + "*/", name));
+
+                owners.files().newOutputFile(Location.of(folder + "_data_location")).createOrOverwrite(new byte[0]);
             }
 
-            private static void refuse(String folder, String owner) throws Throwable {
+            private static void refuseInside(String folder, String owner) throws Throwable {
                 if (owner != null) {
-                    throw refusal("The location " + folder + " is in the folder of " + owner + " would delete it. Choose another location");
+                    throw refusal("The location " + folder + " is in the folder of " + owner + " would delete it" + ADVICE);
                 }
             }
         }
@@ -9100,10 +9165,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -9497,6 +9558,10 @@ Resources:
         https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
         https://files.pythonhosted.org/packages/da/71/ae30dadffc90b9006d77af76b393cb9dfbfc9629f339fc1574a1c52e6806/future-1.0.0-py3-none-any.whl 929292d34f5872e70396626ef385ec22355a1fae8ad29e1a734c3e43f9fbc216
         EOF
+  NodeScript7G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/packages/reserved.txt <<'EOF'
         # Properties and files that a configuration folder cannot override. The preview lists those that a folder sets.
         # All its other lines take effect.
@@ -9710,6 +9775,7 @@ Resources:
         hive-columns HiveColumns - trino prestodb prestosql
         table-folders TableFolders - trino:440-
         table-folders NestedFolders - trino:440-
+        table-folders ExternalPartitions - trino:440-
         table-folders TracingFileSystemFactory - trino:440-
         repeated-commits RepeatedCommits 31246 trino:455-483
         deletion-vectors DeletionVectors 30343,30985,31252,31253 trino:454-483
@@ -9777,10 +9843,6 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -10531,7 +10593,7 @@ Resources:
 
                     proxy.hold_new_queries(hold=False)
         EOF
-  NodeScript7K:
+  NodeScript7H:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -10743,49 +10805,34 @@ Resources:
 
         from __future__ import annotations
 
-        import base64
-        import json
         import re
-        import tempfile
         from collections.abc import Mapping
         from dataclasses import dataclass
-        from pathlib import Path
         from typing import Any
 
-        from starburst_node.system import process
+        import jwt
 
 
         ALGORITHM = re.compile("(RS|PS|ES)(256|384|512)")
-
-        RSA = bytes.fromhex("300d06092a864886f70d0101010500")
-        CURVES = {
-            "P-256": bytes.fromhex("301306072a8648ce3d020106082a8648ce3d030107"),
-            "P-384": bytes.fromhex("301006072a8648ce3d020106052b81040022"),
-            "P-521": bytes.fromhex("301006072a8648ce3d020106052b81040023"),
-        }
-        INTEGER, BIT_STRING, SEQUENCE = 0x02, 0x03, 0x30
 
 
         @dataclass(frozen=True)
         class Jwt:
 
 
+            text: str
             header: dict[str, Any]
             claims: dict[str, Any]
-            signed: str
-            signature: bytes
 
             @staticmethod
             def parse(token):
 
-                if not (parts := re.fullmatch(r"(([\w-]+)\.([\w-]+))\.([\w-]+)", token, re.ASCII)):
-                    return None
                 try:
-                    header, claims, signature = json.loads(_bytes(parts[2])), json.loads(_bytes(parts[3])), _bytes(parts[4])
-                except (ValueError, RecursionError):
+                    header, claims = jwt.get_unverified_header(token), jwt.decode(token, options={"verify_signature": False})
+                except (jwt.PyJWTError, ValueError, RecursionError):
                     return None
-                is_signed = isinstance(header, dict) and str(header.get("alg", "none")).lower() != "none"
-                return Jwt(header, claims, parts[1], signature) if is_signed and isinstance(claims, dict) else None
+                is_signed = str(header.get("alg", "none")).lower() != "none" and not token.endswith(".")
+                return Jwt(token, header, claims) if is_signed else None
 
             def fits(self, key):
 
@@ -10801,42 +10848,11 @@ Resources:
             def is_signed_by(self, key):
                 if not self.fits(key):
                     return False
-                family, bits, signature = self.header["alg"][:2], self.header["alg"][2:], self.signature
-                options = ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] if family == "PS" else []
-                if family == "ES":
-                    signature = _integers(signature[: len(signature) // 2], signature[len(signature) // 2 :])
-                with tempfile.TemporaryDirectory() as folder:
-                    try:
-                        Path(folder, "key").write_bytes(_public_key(key))
-                        Path(folder, "signature").write_bytes(signature)
-                        files = ["-keyform", "DER", "-verify", f"{folder}/key", "-signature", f"{folder}/signature"]
-                        process.run("openssl", "dgst", f"-sha{bits}", *files, *options, stdin=self.signed)
-                    except (KeyError, ValueError, process.ProcessError):
-                        return False
+                try:
+                    jwt.PyJWS().decode(self.text, jwt.PyJWK(dict(key), self.header["alg"]).key, [self.header["alg"]])
+                except (jwt.PyJWTError, ValueError):
+                    return False
                 return True
-
-
-        def _bytes(text):
-            return base64.urlsafe_b64decode(f"{text}==")
-
-
-        def _public_key(key):
-
-            if key["kty"] == "RSA":
-                kind, numbers = RSA, _integers(_bytes(key["n"]), _bytes(key["e"]))
-            else:
-                kind, numbers = CURVES[key["crv"]], b"\4" + _bytes(key["x"]) + _bytes(key["y"])
-            return _der(SEQUENCE, kind + _der(BIT_STRING, b"\0" + numbers))
-
-
-        def _integers(*unsigned):
-            numbers = (int.from_bytes(number, "big") for number in unsigned)
-            return _der(SEQUENCE, b"".join(_der(INTEGER, one.to_bytes(one.bit_length() // 8 + 1, "big")) for one in numbers))
-
-
-        def _der(tag, content):
-            length = len(content).to_bytes(max(1, (len(content).bit_length() + 7) // 8), "big")
-            return bytes([tag] if len(content) < 0x80 else [tag, 0x80 + len(length)]) + length + content
         EOF
         cat >starburst_node/relay/records.py <<'EOF'
 
@@ -11272,10 +11288,6 @@ Resources:
         cat >starburst_node/render/__init__.py <<'EOF'
 
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/access.py <<'EOF'
 
 
@@ -11611,6 +11623,10 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -11945,10 +11961,6 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -12633,7 +12645,7 @@ Resources:
                 )
             return Shares(trino, alluxio, proxy, cache)
         EOF
-  NodeScript7N:
+  NodeScript7J:
     Type: AWS::CloudFormation::WaitConditionHandle
     Metadata:
       Node: |
@@ -13393,10 +13405,6 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -13841,6 +13849,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/AlluxioReads.java <<'EOF'
         import java.io.InputStream;
         import java.util.Optional;
@@ -14237,10 +14249,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/PreloadedFolders.java <<'EOF'
         import java.io.IOException;
         import java.nio.file.Files;
@@ -14739,6 +14747,10 @@ Resources:
             volume = volume if volume.startswith("vol-") else ""
             return Slot(number, interface["NetworkInterfaceId"], volume, interface["PrivateIpAddress"], next(others, ""))
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/certificates.py <<'EOF'
 
 
@@ -15007,10 +15019,6 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -15923,10 +15931,6 @@ Resources:
                 except process.ProcessError as error:
                     raise NodeError(f"the rules cannot be checked: {error}") from None
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/s3.py <<'EOF'
 
 
@@ -15962,6 +15966,10 @@ Resources:
             printed = run(aws, settings, keys, 600, "s3api", "list-objects-v2", "--cli-input-json", request, *options)
             return [S3File(*row) for row in json.loads(printed or "null") or []]
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/sealed.py <<'EOF'
 
 
@@ -16679,10 +16687,6 @@ Resources:
             if errors:
                 raise errors[min(errors)]
         EOF
-  NodeScript7S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/web.py <<'EOF'
 
 
@@ -17035,6 +17039,10 @@ Resources:
             used = {properties.read(text).get("connector.name", "").strip() for text in texts}
             return [name for name in CONNECTORS if name in used]
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/warm_up/statements.py <<'EOF'
 
 
@@ -17374,10 +17382,6 @@ Resources:
                     return all("alluxio" in problem.lower() for problem in status.split("; "))
                 return status == READY_STATUS
         EOF
-  NodeScript7T:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/cache.py <<'EOF'
 
 
@@ -17943,6 +17947,10 @@ Resources:
                 own_answers = may_serve and self._trino.answers() and proxy.answers(self._slot.address)
                 return failover.Observation(in_metadata, on_interface, active_answers, own_answers)
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/health.py <<'EOF'
 
 
@@ -18030,10 +18038,6 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript7U:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/leaving.py <<'EOF'
 
 
@@ -18733,10 +18737,6 @@ Resources:
                 os.truncate(file, 0)
             return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
         EOF
-  NodeScript7V:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/scaling.py <<'EOF'
 
 
@@ -18864,6 +18864,10 @@ Resources:
             )
             return "".join(duties) or "No status yet. See `systemctl status starburst-watch`.\n"
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/successor.py <<'EOF'
 
 

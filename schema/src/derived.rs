@@ -24,8 +24,6 @@ pub struct Derived {
     pub from: &'static [&'static Field],
     /// Whether the value is a secret (then the parameter is NoEcho).
     pub secret: bool,
-    /// See [`crate::Parameter::fixed`].
-    pub fixed: bool,
     /// The last template version with this parameter; `None` if the latest version has it.
     pub until: Option<u32>,
     /// Description for users, including how the value is computed.
@@ -160,7 +158,7 @@ const fn row(
     from: &'static [&'static Field],
     doc: &'static str,
 ) -> Derived {
-    Derived { id, name: id.name(), kind, default, from, secret: false, fixed: false, until: None, doc }
+    Derived { id, name: id.name(), kind, default, from, secret: false, until: None, doc }
 }
 
 impl Derived {
@@ -173,12 +171,6 @@ impl Derived {
     /// Marks the parameter as secret.
     const fn secret(mut self) -> Self {
         self.secret = true;
-        self
-    }
-
-    /// Builds the value into an inline template.
-    const fn fixed(mut self) -> Self {
-        self.fixed = true;
         self
     }
 
@@ -238,9 +230,9 @@ derived_parameters! {
          networks.").until(5),
     VpcCidrs(CommaDelimitedList, "127.0.0.1/32,127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32", &[&network::VPC_ID],
         "Five IPv4 networks of the VPC that can reach the stack's VPC endpoints. Fill unused entries with loopback \
-         networks. By default, only the nodes can.").fixed(),
+         networks. By default, only the nodes can."),
     AvailabilityZone(String, "", &[&network::SUBNET_ID],
-        "Availability Zone of the subnet. Without it, no volume outlives its node.").fixed(),
+        "Availability Zone of the subnet. Without it, no volume outlives its node."),
     AccessCidrs(CommaDelimitedList,
         "127.0.0.2/32,127.0.0.3/32,127.0.0.4/32,127.0.0.5/32,127.0.0.6/32,127.0.0.7/32,127.0.0.8/32,127.0.0.9/32,127.0.0.10/32,127.0.0.11/32",
         &[&network::SUBNET_ID, &presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, &presto::EXTERNAL_ACCESS_CIDRS],
@@ -253,28 +245,28 @@ derived_parameters! {
     NodeIsolation(String, "yes", &[&network::SECURITY_GROUP_IDS],
         "`yes` gives each role a security group that opens only its ports. With four groups in SecurityGroups, no \
          more can be attached: `no` opens all ports between nodes. An update from `no` or from an older template \
-         needs `pending`, which does both, until the old nodes are gone.").fixed(),
+         needs `pending`, which does both, until the old nodes are gone."),
     VpcEndpoints(CommaDelimitedList, "no,no,no,no,no,no,no,no,no,no",
         &[&network::VPC_ID, &network::SUBNET_ID, &network::VPC_ENDPOINTS, &monitoring::CLOUD_WATCH_METRICS, &hive_metastore::TYPE, &catalogs::CATALOGS, &ec2::SESSION_MANAGER, &ec2::AUTO_SCALING_MAX_WORKERS, &monitoring::ALARM_TOPIC_ARN, &presto::HTTPS_CERTIFICATE_SECRET_ARN, &presto::HTTPS_CERTIFICATE_ARN, &monitoring::QUERY_LOG_RETENTION_DAYS, &ec2::INSTANCE_PROFILE, &ec2::PERMISSIONS_BOUNDARY_ARN],
         "`yes` or `no` for the VPC endpoints of s3, cloudformation, ec2, autoscaling, secretsmanager, logs, \
          monitoring, glue, ssm, ssmmessages, in this order. None is created by default, because an endpoint reroutes \
          its service for the whole VPC. Use `unknown` for monitoring if nodes may be unable to reach it: alarms then \
-         count instances.").fixed(),
+         count instances."),
     ClientAddress(String, "", &[],
         "Address at which clients reach the coordinators of an existing stack. A coordinator may have moved it to \
-         another slot.").fixed(),
+         another slot."),
     RouteTables(CommaDelimitedList, "none", &[&network::SUBNET_ID, &network::ROUTE_TABLE_IDS],
         "Route tables for the S3 gateway endpoint: the configured ones, or else the subnet's. With `none`, the \
-         endpoint is not created.").fixed(),
+         endpoint is not created."),
     CoordinatorReads(CommaDelimitedList, "none", COORDINATOR_READS,
         "ARNs of the S3 objects and secrets that coordinators read and of the roles that catalogs assume, or `none`. \
          Use `arn:PARTITION:s3:::bucket/key` for each s3:// URI, and append `/*` for the mirror."),
     WorkerReads(CommaDelimitedList, "none", WORKER_READS, "Like CoordinatorReads, for the workers."),
     MetastoreReads(CommaDelimitedList, "none", METASTORE_READS,
-        "Like CoordinatorReads, for the metastore node.").fixed(),
+        "Like CoordinatorReads, for the metastore node."),
     SupersetReads(CommaDelimitedList, "none",
         &[&packages::MIRROR_URI, &network::TRUSTED_CERTIFICATES_SECRET_ARN],
-        "Like CoordinatorReads, for the Superset node.").fixed(),
+        "Like CoordinatorReads, for the Superset node."),
     ReadableArns(CommaDelimitedList, "none", READS,
         "ARNs of the S3 objects and secrets that any node reads.").until(2),
     LastingKey(String, "alias/aws/ebs", &[],
@@ -282,7 +274,7 @@ derived_parameters! {
          change a volume's key."),
     VolumeSnapshots(CommaDelimitedList, "none,none", &[],
         "The snapshots that fill the volumes of the metastore and of Superset, or none for each. An entry must not \
-         change while its volume exists.").fixed(),
+         change while its volume exists."),
     RootDeviceName(String, "/dev/xvda", &[&ec2::IMAGE_ID, &ec2::IMAGE_REFRESH],
         "Device name of the image's root volume."),
     SupersetImageId(String, "resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64",
@@ -302,21 +294,21 @@ derived_parameters! {
     AlluxioPasswords(String, "", &[&alluxio::PROPERTIES],
         "Properties of Alluxio that contain a password, as KEY=VALUE,KEY=VALUE.").secret(),
     PasswordsRevision(String, "", &[&catalogs::CATALOGS, &alluxio::PROPERTIES],
-        "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither.").fixed(),
+        "A counter that changes with CatalogPasswords and AlluxioPasswords; while it is empty, nodes get neither."),
     AlluxioWebPorts(String, "open", &[&alluxio::PROPERTIES, &alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN, &alluxio::EXTERNAL_ACCESS_CIDRS, &access::OIDC_ISSUER, &access::PASSWORDS, &access::GROUPS, &access::GRANTS, &access::RULES, &access::GROUPS_FILE, &access::LDAP_URL],
         "`open`, or `closed` to everything but the nodes. The ports have no authentication and show every property \
          that Alluxio does not recognize as a credential, so close them if you set secret properties or a login."),
     CatalogManagement(String, "static", &[&presto::DISTRIBUTION, &presto::VERSION, &presto::PACKAGE_URI],
         "With `dynamic`, Trino applies changes to CatalogFiles while running. With `static`, they replace the \
-         coordinators and workers.").fixed(),
+         coordinators and workers."),
     CatalogsUseGlue(String, "no", &[&catalogs::CATALOGS, &hive_metastore::TYPE],
         "`yes` if a catalog uses AWS Glue. This gives the nodes access to Glue."),
     GlueRegions(String, "none", &[&catalogs::CATALOGS],
-        "Comma-separated list of other regions in which the nodes may use AWS Glue, or `none`.").fixed(),
+        "Comma-separated list of other regions in which the nodes may use AWS Glue, or `none`."),
     ManagedPolicies(String, "", &[],
-        "Used only by the plugin: the layout of the managed policies that it added for long lists.").fixed(),
+        "Used only by the plugin: the layout of the managed policies that it added for long lists."),
     TableBuckets(CommaDelimitedList, "none", &[&catalogs::CATALOGS],
-        "ARNs of the table buckets and tables in Amazon S3 Tables that catalogs use, or `none`.").fixed(),
+        "ARNs of the table buckets and tables in Amazon S3 Tables that catalogs use, or `none`."),
     CoordinatorLaunchTags(String, "", &[&stack::TAGS],
         "Used only by the plugin: the tags that it wrote to the coordinators' launch template, as JSON. They change \
          when the nodes are replaced."),
@@ -327,19 +319,19 @@ derived_parameters! {
         "`yes` when workers have the extra volume of WorkerVolumeSize."),
     WorkerThreads(Number, "32", &[&ec2::WORKER_INSTANCE_TYPE, &ec2::AUTO_SCALING_MAX_WORKERS],
         "Number of Trino threads on the smallest worker. Coordinators use it to distinguish busy workers from idle \
-         ones.").fixed().until(5),
+         ones.").until(5),
     WorkerCapacity(CommaDelimitedList, "32,5120", &[&ec2::WORKER_INSTANCE_TYPE, &ec2::AUTO_SCALING_MAX_WORKERS],
         "First the number of Trino threads on the smallest worker, by default two per vCPU, which scaling needs. Then \
-         the MiB that a fault-tolerant task reserves.").fixed(),
+         the MiB that a fault-tolerant task reserves."),
     ScheduledWorkers1(String, "", SCHEDULE,
         "A schedule entry: recurrence, time zone and minimum size of the worker group, such as `30 7 * * \
          MON-FRI|Europe/Berlin|4`. Entries keep their position, because EC2 Auto Scaling rejects two with the same \
-         next start time.").fixed(),
-    ScheduledWorkers2(String, "", SCHEDULE, "Second schedule entry.").fixed(),
-    ScheduledWorkers3(String, "", SCHEDULE, "Third schedule entry.").fixed(),
-    ScheduledWorkers4(String, "", SCHEDULE, "Fourth schedule entry.").fixed(),
-    ScheduledWorkers5(String, "", SCHEDULE, "Fifth schedule entry.").fixed(),
-    ScheduledWorkers6(String, "", SCHEDULE, "Sixth schedule entry.").fixed(),
+         next start time."),
+    ScheduledWorkers2(String, "", SCHEDULE, "Second schedule entry."),
+    ScheduledWorkers3(String, "", SCHEDULE, "Third schedule entry."),
+    ScheduledWorkers4(String, "", SCHEDULE, "Fourth schedule entry."),
+    ScheduledWorkers5(String, "", SCHEDULE, "Fifth schedule entry."),
+    ScheduledWorkers6(String, "", SCHEDULE, "Sixth schedule entry."),
     WorkersMaximum(Number, "1100", BATCHES,
         "Maximum size of the worker group without autoscaling: worker count plus batch size, and at least the current \
          size."),
@@ -359,13 +351,13 @@ derived_parameters! {
          be in use until the old coordinator has drained."),
     NodeGeneration(Number, "0", &[],
         "Number of blue/green updates so far. Raising it by one creates new groups of coordinators and workers, which \
-         take over from the old ones. Never lower it, and never raise it while AlluxioMode is `cluster`.").fixed(),
+         take over from the old ones. Never lower it, and never raise it while AlluxioMode is `cluster`."),
     ActiveSlots(String, "blue", &[], "`green` if NodeGeneration is odd, else `blue`.").until(5),
     PublicAddressSlots(String, "blue", &[&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP, &network::SUBNET_AUTO_ASSIGNS_PUBLIC_IP],
         "The value that ActiveSlots had when the cluster got its Elastic IP address.").until(5),
     SlotSets(CommaDelimitedList, "blue,blue", &[],
         "First `green` if NodeGeneration is odd, else `blue`. Then the value that this had when the cluster got its \
-         Elastic IP address, or the ID of the network interface that had the client address then.").fixed(),
+         Elastic IP address, or the ID of the network interface that had the client address then."),
     BootTimeout(String, "PT15M", &[&ec2::ROLLING_UPDATE_BOOT_TIMEOUT],
         "How long a node may take to boot, as ISO 8601 duration."),
     DrainTimeout(Number, "1800", &[&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT],
@@ -392,7 +384,7 @@ derived_parameters! {
          CloudFormation accepts such an update."),
     ResourceTypes(String, "full", &[],
         "`full`, or `basic` for AWS emulators that lack network interfaces, volumes, standalone ingress rules and \
-         prefix lists.").fixed(),
+         prefix lists."),
 }
 
 #[cfg(test)]

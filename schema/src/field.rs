@@ -238,8 +238,6 @@ pub struct Parameter {
     pub kind: ParameterType,
     /// The encoding of the field's value.
     pub encoding: ParameterEncoding,
-    /// Whether its value is built into an inline template. That saves bytes, but the console cannot change it.
-    pub fixed: bool,
 }
 
 /// CloudFormation parameter types in use.
@@ -314,17 +312,17 @@ impl Parameter {
     /// Returns a `String` parameter that passes the value unchanged.
     #[must_use]
     pub const fn text(name: &'static str) -> Self {
-        Self { name, aliases: &[], kind: ParameterType::String, encoding: ParameterEncoding::Text, fixed: false }
+        Self { name, aliases: &[], kind: ParameterType::String, encoding: ParameterEncoding::Text }
     }
     /// Returns a `Number` parameter.
     #[must_use]
     pub const fn number(name: &'static str) -> Self {
-        Self { name, aliases: &[], kind: ParameterType::Number, encoding: ParameterEncoding::Text, fixed: false }
+        Self { name, aliases: &[], kind: ParameterType::Number, encoding: ParameterEncoding::Text }
     }
     /// Returns a `yes`/`no` parameter.
     #[must_use]
     pub const fn yes_no(name: &'static str) -> Self {
-        Self { name, aliases: &[], kind: ParameterType::String, encoding: ParameterEncoding::YesNo, fixed: false }
+        Self { name, aliases: &[], kind: ParameterType::String, encoding: ParameterEncoding::YesNo }
     }
     /// Sets the parameter's names in vendor templates.
     #[must_use]
@@ -342,12 +340,6 @@ impl Parameter {
     #[must_use]
     pub const fn encoding(mut self, encoding: ParameterEncoding) -> Self {
         self.encoding = encoding;
-        self
-    }
-    /// Builds the value into an inline template.
-    #[must_use]
-    pub const fn fixed(mut self) -> Self {
-        self.fixed = true;
         self
     }
 }

@@ -126,8 +126,8 @@ pub static OUTPUTS: &[Output] = &[
         stack_outputs: &["PrestoAddress"],
         always: false,
         reach: AffectedBy::Fields(&["stack.templateVersion"]),
-        doc: "Private IP address of the active coordinator, for example for a DNS record. It is stable for the life \
-              of the cluster. Not set before version 4 of the bundled template.",
+        doc: "Private IP address of the active coordinator, for example for a DNS record. It is stable for the life of \
+              the cluster. An older cluster may lack it until its upgrade.",
     },
     Output {
         name: COORDINATOR_PUBLIC_ADDRESS,
@@ -257,8 +257,8 @@ pub static OUTPUTS: &[Output] = &[
         stack_outputs: &["CoordinatorRoleArn"],
         always: false,
         reach: AffectedBy::Fields(&["ec2.instanceProfile", "stack.templateVersion", "stack.template"]),
-        doc: "ARN of the IAM role of the coordinators, for grants in Lake Formation and for resource policies. Not set with \
-              `ec2.instanceProfile`, or before template version 6.",
+        doc: "ARN of the IAM role of the coordinators, for grants in Lake Formation and for resource policies. Not set \
+              with `ec2.instanceProfile`. An older cluster may lack it until its upgrade.",
     },
     Output {
         name: "workerRoleArn",
@@ -268,7 +268,7 @@ pub static OUTPUTS: &[Output] = &[
         always: false,
         reach: AffectedBy::Fields(&["ec2.instanceProfile", "stack.templateVersion", "stack.template"]),
         doc: "ARN of the IAM role of the workers, for grants in Lake Formation and for resource policies. Not set with \
-              `ec2.instanceProfile`, or before template version 6.",
+              `ec2.instanceProfile`. An older cluster may lack it until its upgrade.",
     },
     Output {
         name: IMAGE_IDS,

@@ -3,7 +3,7 @@
 //!
 //! The plugin's actions come from its code, and tests compare them with the calls that the AWS simulator records.
 //! CloudFormation's actions come from `handlers.permissions` in each type's registry schema and from the Service
-//! Authorization Reference, read November 2026. Tests compare the types with the template, but CloudFormation's calls
+//! Authorization Reference. Tests compare the types with the template, but CloudFormation's calls
 //! have not been observed on real AWS.
 
 /// A policy statement: IAM actions that serve one purpose.
@@ -169,7 +169,7 @@ pub static PLUGIN: &[Permission] = &[
         resource: UPLOADS,
         ..need(
             "Files",
-            "local files, long lists, and templates that are too large for a request",
+            "the template, local files and long lists",
             &["s3:DeleteObject", "s3:GetObject", "s3:PutObject"],
         )
     },

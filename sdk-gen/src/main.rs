@@ -20,8 +20,6 @@ mod sdks;
 mod site;
 mod statuses;
 mod template;
-#[cfg(test)]
-mod template_versions_tests;
 mod tool;
 
 use std::process::ExitCode;
@@ -73,7 +71,7 @@ enum Target {
     /// Every file that users install, in `target/release-files/`: the plugin for both clients, the SDKs' packages,
     /// checksums, bill of materials and changelog entry. The build is reproducible.
     Release,
-    /// The files of the current template version in `schema/template-versions/`. This starts the next version. Run it
+    /// The facts of the current template version in `schema/released/`. This starts the next version. Run it
     /// after a release, before the first change to the template or the node program.
     Freeze,
 }
@@ -107,7 +105,7 @@ fn run(arguments: &Arguments) -> anyhow::Result<bool> {
         (Target::Sdks | Target::Release | Target::Site, Mode::Check) => {
             anyhow::bail!("these files are not checked in, so they cannot be stale; remove --check")
         }
-        (Target::Freeze, Mode::Check) => anyhow::bail!("the tests check the frozen files; remove --check"),
+        (Target::Freeze, Mode::Check) => anyhow::bail!("a freeze cannot be checked; remove --check"),
         (Target::Freeze, mode) => freeze::run(&artifacts(Target::Template)?, mode).map(|()| true),
         (target, mode) => artifact::process(&artifacts(target)?, mode),
     }
@@ -136,7 +134,6 @@ fn artifacts(target: Target) -> anyhow::Result<Vec<Artifact>> {
         let (joint, script) = template::joint_template()?;
         artifacts.push(Artifact::new("schema/generated/joint-stack.svg", picture::joint_stack(&joint)?));
         artifacts.push(Artifact::new("schema/generated/joint-template.json", template::compact(&joint)));
-        artifacts.push(Artifact::new("schema/generated/joint-template.fixed.json", template::fixed_parameters()));
         artifacts.push(Artifact::new("schema/generated/joint-template.yaml", template::readable(&joint, &script)?));
     }
     if wanted(Target::PulumiSchema) {

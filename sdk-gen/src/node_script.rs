@@ -1,5 +1,5 @@
 //! Builds the node script, which writes the node program's files and starts it, and the user data that fetches it.
-//! The script is split into pieces, each in a readable and a compressed form.
+//! The script is split into pieces, in a readable and in a compressed form.
 
 mod java;
 mod python;
@@ -11,7 +11,7 @@ use liblzma::read::XzEncoder;
 use liblzma::stream::{LzmaOptions, Stream};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
-use starburst_core::template::{LARGEST_PIECE, NEWEST, PACKED};
+use starburst_core::template::{LARGEST_PIECE, NODE_SCRIPT, PACKED, VERSION};
 
 use crate::artifact::root;
 
@@ -23,16 +23,16 @@ const END: &str = "EOF";
 pub struct Piece {
     /// Logical ID of the resource.
     pub logical_id: String,
-    /// Whole files, uncompressed.
+    /// Its part of the script.
     pub text: String,
-    /// A chunk of the compressed script. Python's `lzma.decompress(base64.b85decode(text))` unpacks the joined chunks.
-    pub packed: String,
 }
 
-/// The node script.
+/// The node script, in the two forms that a stack can have.
 pub struct NodeScript {
-    /// The pieces, in order.
-    pub pieces: Vec<Piece>,
+    /// Pieces of whole files.
+    pub readable: Vec<Piece>,
+    /// Pieces that Python's `lzma.decompress(base64.b85decode(text))` unpacks once they are joined.
+    pub packed: Vec<Piece>,
 }
 
 impl NodeScript {
@@ -49,26 +49,27 @@ impl NodeScript {
         }
         ensure!(texts.len() <= ('A'..='Z').count(), "the node script has more pieces than there are letters");
         let packed = base85(&packed(&texts.concat())?);
-        let chunks = packed.as_bytes().chunks(packed.len().div_ceil(texts.len()));
-        let pieces = ('A'..='Z').zip(texts).zip(chunks).map(|((letter, text), chunk)| Piece {
-            logical_id: format!("{}{letter}", NEWEST.node_script()),
-            text,
-            packed: String::from_utf8_lossy(chunk).into_owned(),
-        });
-        Ok(Self { pieces: pieces.collect() })
+        let chunks = packed.as_bytes().chunks(LARGEST_PIECE).map(|chunk| String::from_utf8_lossy(chunk).into_owned());
+        let pieces = |form: &str, texts: Vec<String>| {
+            let piece = |(letter, text)| Piece { logical_id: format!("{form}{NODE_SCRIPT}{VERSION}{letter}"), text };
+            ('A'..='Z').zip(texts).map(piece).collect()
+        };
+        Ok(Self { packed: pieces(PACKED, chunks.collect()), readable: pieces("", texts) })
     }
 
     /// Returns `user-data.sh`, which a node runs first. It contains the node script's digest, so that changing the
     /// script replaces the nodes. The template appends the node's settings.
     pub fn user_data(&self) -> Result<String> {
-        let text: String = self.pieces.iter().map(|piece| piece.text.as_str()).collect();
-        let packed: usize = self.pieces.iter().map(|piece| piece.packed.len()).sum();
-        let first =
-            |count: usize| format!("{}{{A..{}}}", NEWEST.node_script(), ('A'..='Z').nth(count - 1).unwrap_or('Z'));
+        let text: String = self.readable.iter().map(|piece| piece.text.as_str()).collect();
+        let ids = |pieces: &[Piece]| {
+            let last = pieces.last().map_or("", |piece| piece.logical_id.as_str());
+            let (prefix, letter) = last.split_at(last.len() - 1);
+            format!("{prefix}{{A..{letter}}}")
+        };
         let script = strip_comments(&source("user-data.sh")?)
-            .replace("DIGEST", &hex(&Sha256::digest(text)))
-            .replace("PACKED_PIECES", &format!("{PACKED}{}", first(packed.div_ceil(LARGEST_PIECE))))
-            .replace("PLAIN_PIECES", &first(self.pieces.len()));
+            .replace("DIGEST", &hex::encode(Sha256::digest(text)))
+            .replace("PACKED_PIECES", &ids(&self.packed))
+            .replace("PLAIN_PIECES", &ids(&self.readable));
         Ok(script + "#CONF\n")
     }
 
@@ -137,11 +138,6 @@ fn base85(bytes: &[u8]) -> String {
         text.extend((0..=4).rev().map(digit).take(chunk.len() + 1));
     }
     text
-}
-
-/// Returns lower-case hexadecimal digits.
-pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Strips whole-line comments, empty lines, indentation and line continuations.

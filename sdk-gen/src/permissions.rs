@@ -11,7 +11,7 @@ use starburst_schema::permissions::{CLOUD_FORMATION, PLUGIN, Permission, TYPES};
 use crate::artifact::Artifact;
 use crate::template::joint_template;
 
-/// Maximum size of a managed policy, not counting white space. Source: IAM quotas, read November 2026.
+/// Maximum size of a managed policy, not counting white space. Source: IAM quotas.
 #[cfg(test)]
 const MAX_POLICY_SIZE: usize = 6_144;
 const CALLER: &str = "schema/generated/policies/caller.json";
@@ -137,7 +137,7 @@ fn page() -> String {
          `cloudformation.amazonaws.com`.\n\n\
          ## Adapt the policies to your account\n\n\
          - Replace `*` in ARNs with your account and region.\n\
-         - Launch templates created by a custom or [older template](../template-versions.md) lack the tag, even after \
+         - Launch templates created by a custom or [older template](../upgrade.md) lack the tag, even after \
          an upgrade. Add it once: `aws ec2 create-tags --resources lt-… --tags Key=starburst:cluster,Value=STACK`.\n\
          - `packages mirror` also needs `s3:GetObject` and `s3:PutObject` for the mirror.\n\
          - With `ec2.instanceProfile`, remove all `iam:` actions except `iam:PassRole` from `resources.json`, and \

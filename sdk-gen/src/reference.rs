@@ -206,13 +206,12 @@ fn parameters() -> String {
          The defaults are intended for launching the template without the provider.\n\n\
          | parameter | type | default | meaning |\n| --- | --- | --- | --- |\n",
     );
-    for derived in DERIVED {
+    for derived in DERIVED.iter().filter(|derived| derived.is_current()) {
         let hidden = if derived.secret { ", NoEcho" } else { "" };
         let kind = derived.kind.as_cloudformation();
         let default = if derived.default.is_empty() { String::new() } else { format!("`{}`", derived.default) };
-        let until = derived.until.map(|last| format!(" Up to template version {last}.")).unwrap_or_default();
         page.push_str(&format!(
-            "| `{}` | `{kind}`{hidden} | {default} | {}{until} |\n",
+            "| `{}` | `{kind}`{hidden} | {default} | {} |\n",
             derived.name,
             derived.doc.replace('|', "\\|")
         ));

@@ -5,7 +5,6 @@
 
 mod archives;
 mod compile;
-mod dates;
 mod notes;
 mod platform;
 mod sbom;
@@ -20,7 +19,6 @@ use sha2::{Digest as _, Sha256};
 
 use self::platform::Platform;
 use crate::artifact::root;
-use crate::node_script::hex;
 use crate::sdks::{self, Tools};
 use crate::tool;
 
@@ -129,7 +127,7 @@ fn sums_of(folder: &Path, names: &[String]) -> Result<String> {
     let mut text = String::new();
     for name in sorted {
         let content = fs::read(folder.join(&name)).with_context(|| format!("reading {name}"))?;
-        text.push_str(&format!("{}  {name}\n", hex(&Sha256::digest(&content))));
+        text.push_str(&format!("{}  {name}\n", hex::encode(Sha256::digest(&content))));
     }
     Ok(text)
 }

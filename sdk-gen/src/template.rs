@@ -5,8 +5,6 @@ mod descriptions;
 mod launch_templates;
 mod slots;
 
-use std::collections::BTreeSet;
-
 use anyhow::{Context, Result, ensure};
 use serde_json::{Map, Value, json};
 use starburst_core::template::{VERSION, releases};
@@ -63,8 +61,8 @@ pub fn joint_template() -> Result<(Value, NodeScript)> {
         }
     }
     let script = NodeScript::read()?;
-    for piece in &script.pieces {
-        resources.insert(piece.logical_id.clone(), json!({ "Type": HANDLE, "Metadata": { "Node": piece.packed } }));
+    for piece in &script.packed {
+        resources.insert(piece.logical_id.clone(), json!({ "Type": HANDLE, "Metadata": { "Node": piece.text } }));
     }
     let user_data = script.user_data()?;
     let template = json!({
@@ -83,13 +81,6 @@ pub fn joint_template() -> Result<(Value, NodeScript)> {
 /// Returns the template as compact JSON.
 pub fn compact(template: &Value) -> String {
     format!("{template}\n")
-}
-
-/// Returns the names of the parameters whose values are built into an inline template, as a JSON list with one set.
-pub fn fixed_parameters() -> String {
-    let of_fields = FIELDS.iter().filter_map(|field| field.parameter).filter(|one| one.fixed).map(|one| one.name);
-    let names = BTreeSet::from_iter(of_fields.chain(derived().filter(|one| one.fixed).map(|one| one.name)));
-    format!("{:#}\n", json!([names]))
 }
 
 /// Returns the tree from [`joint_template`] as YAML, with descriptions, comments and the uncompressed node script.
@@ -124,7 +115,7 @@ pub fn readable(template: &Value, script: &NodeScript) -> Result<String> {
     text.push_str(&indented(&script.user_data()?, 8));
     text.push_str(&format!("\nConditions:\n{}\nResources:\n", indented(&source("conditions")?, 2)));
     let resources = RESOURCES.iter().map(|name| source(name)).collect::<Result<Vec<_>>>()?;
-    let pieces = script.pieces.iter().map(|piece| {
+    let pieces = script.readable.iter().map(|piece| {
         format!("{}:\n  Type: {HANDLE}\n  Metadata:\n    Node: |\n{}", piece.logical_id, indented(&piece.text, 6))
     });
     let resources = indented(&format!("{}\n{ABOUT_SCRIPT}{}", resources.join("\n"), pieces.collect::<String>()), 2);
@@ -138,10 +129,13 @@ pub fn readable(template: &Value, script: &NodeScript) -> Result<String> {
 /// Checks that the YAML matches the tree, ignoring descriptions, parameter groups and the node script's compression.
 fn ensure_equivalent(text: &str, template: &Value, script: &NodeScript) -> Result<()> {
     let mut read: Value = serde_yaml_ng::from_str(text).context("the readable template is not valid YAML")?;
-    for piece in &script.pieces {
-        let node = &mut read["Resources"][&piece.logical_id]["Metadata"]["Node"];
-        ensure!(*node == piece.text, "{} differs in the readable template", piece.logical_id);
-        *node = json!(piece.packed);
+    let resources = read["Resources"].as_object_mut().context("the resources are not a mapping")?;
+    for piece in &script.readable {
+        let resource = resources.remove(&piece.logical_id).unwrap_or_default();
+        ensure!(resource["Metadata"]["Node"] == piece.text, "{} differs in the readable template", piece.logical_id);
+    }
+    for id in script.packed.iter().map(|piece| &piece.logical_id) {
+        resources.insert(id.clone(), template["Resources"][id].clone());
     }
     let members = read.as_object_mut().context("the template is not a mapping")?;
     members.remove("Description");

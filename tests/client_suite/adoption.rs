@@ -43,8 +43,9 @@ Resources:
 
 /// Adds a log group to a template.
 pub fn with_audit_log(template: &str) -> String {
-    let start = regex::Regex::new(r"(?m)^Resources:\n( +)").expect("a valid pattern");
-    start.replace(template, "${0}AuditLog: {Type: 'AWS::Logs::LogGroup'}\n$1").into_owned()
+    let mut tree = starburst_core::template::document::tree(template).expect("a template");
+    tree["Resources"]["AuditLog"] = json!({ "Type": "AWS::Logs::LogGroup" });
+    tree.to_string()
 }
 
 fn with_database() -> Program {
@@ -113,25 +114,20 @@ fn template_switch_requires_a_renamed_secret() -> Result<()> {
 
 #[test]
 fn an_edited_template_counts_as_custom() -> Result<()> {
-    for (tools, version) in [(&Tool::ALL[..], "latest"), (&Tool::BENCHES[..], "5")] {
-        with_cluster(tools, &Program::default().with("stack.templateVersion", version), |cluster| {
-            Outside { simulator: &cluster.client.simulator() }.edit_template(with_audit_log)?;
-            import(cluster, cluster.tool, &Program::default())?;
-            let preview = cluster.client.preview(&Program::default().with("ec2.workerCount", 3))?;
-            preview.shows("the bundled template replaces yours")?.shows("AuditLog")?;
-            let (before, current) =
-                (cluster.inventory(), json!({ "current": true, "capabilities": ["CAPABILITY_IAM"] }));
-            cluster
-                .apply(&Program::default().with("stack.template", current).with("monitoring.logRetentionDays", 90))?;
-            assert_eq!(cluster.inventory().nodes, before.nodes);
-            Ok(())
-        })?;
-    }
-    Ok(())
+    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+        Outside { simulator: &cluster.client.simulator() }.edit_template(with_audit_log)?;
+        import(cluster, cluster.tool, &Program::default())?;
+        let preview = cluster.client.preview(&Program::default().with("ec2.workerCount", 3))?;
+        preview.shows("the bundled template replaces yours")?.shows("AuditLog")?;
+        let (before, current) = (cluster.inventory(), json!({ "current": true, "capabilities": ["CAPABILITY_IAM"] }));
+        cluster.apply(&Program::default().with("stack.template", current).with("monitoring.logRetentionDays", 90))?;
+        assert_eq!(cluster.inventory().nodes, before.nodes);
+        Ok(())
+    })
 }
 
 #[test]
-fn a_kept_shortened_template_has_the_bundled_defaults() -> Result<()> {
+fn a_kept_template_has_the_bundled_defaults() -> Result<()> {
     let kept =
         Program::default().with("stack.template", json!({ "current": true, "capabilities": ["CAPABILITY_IAM"] }));
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
@@ -143,24 +139,15 @@ fn a_kept_shortened_template_has_the_bundled_defaults() -> Result<()> {
 }
 
 #[test]
-fn a_kept_shortened_template_cannot_switch_features() -> Result<()> {
-    let scaled = Program::default().with("ec2.autoScaling", json!({ "minWorkers": 2, "maxWorkers": 4 }));
-    let current = json!({ "current": true, "capabilities": ["CAPABILITY_IAM"] });
-    with_cluster(&Tool::BENCHES, &scaled, |cluster| {
-        cluster.apply(&scaled.with("stack.template", current.clone()))?;
-        cluster
-            .stops(&Program::default().with("stack.template", current.clone()), "has the old value built in")
-            .map(drop)
-    })
-}
-
-#[test]
 fn a_launch_in_the_console() -> Result<()> {
     let more = [("VPC", seed::VPC), ("SecurityGroups", seed::SECURITY_GROUP)];
     with_launched(BODY, &more, |cluster| {
-        let statement =
-            |effect, action| json!({ "Effect": effect, "Action": action, "Principal": "*", "Resource": "*" });
-        let policy = json!({ "Statement": [statement("Allow", "Update:*"), statement("Deny", "Update:Delete")] });
+        // The first update packs the node program.
+        let deny = json!({
+            "Effect": "Deny", "Action": "Update:Delete", "Principal": "*", "NotResource": "LogicalResourceId/NodeScript*",
+        });
+        let allow = json!({ "Effect": "Allow", "Action": "Update:*", "Principal": "*", "Resource": "*" });
+        let policy = json!({ "Statement": [allow, deny] });
         let request = json!({ "StackName": STACK, "StackPolicyBody": policy.to_string() });
         Outside { simulator: &cluster.client.simulator() }.call("cloudformation", "SetStackPolicy", request)?;
         let program = cluster.program.with("network.securityGroupIds", json!([seed::SECURITY_GROUP]));

@@ -45,7 +45,7 @@ fn documented(start: &str) -> Result<&'static str> {
 #[test]
 fn destroy_checks_rules_and_prints_snapshot_ids() -> Result<()> {
     let program = Program::default().with("hiveMetastore.type", "standalone").with("superset.enabled", true);
-    with_cluster(&[Tool::Pulumi, Tool::Terraform], &program.with("stack.templateVersion", "5"), |cluster| {
+    with_cluster(&[Tool::Pulumi, Tool::Terraform], &program, |cluster| {
         let world = cluster.client.simulator();
         let (outside, before) = (Outside { simulator: &world }, cluster.inventory());
         for (action, group) in

@@ -41,7 +41,10 @@ fn pulumi(aws: Aws) -> Result<()> {
         let count = |action: &str| calls.iter().filter(|call| call.action == action && call.outcome == "ok").count();
         (count("CreateChangeSet"), count("ExecuteChangeSet"), count("UpdateStack"))
     });
-    ensure!(executed.is_none_or(|counts| counts == (1, 1, 0)), "{executed:?}");
+    ensure!(
+        executed.is_none_or(|counts| counts == (2, 2, 0)),
+        "one for the create and one for the update: {executed:?}"
+    );
     project.preview(&["--expect-no-changes"])?.success()?;
     project.destroy()?.success()?;
     Ok(())
@@ -65,7 +68,10 @@ fn terraform(aws: Aws) -> Result<()> {
         let count = |action: &str| calls.iter().filter(|call| call.action == action && call.outcome == "ok").count();
         (count("CreateChangeSet"), count("ExecuteChangeSet"), count("UpdateStack"))
     });
-    ensure!(executed.is_none_or(|counts| counts == (1, 1, 0)), "{executed:?}");
+    ensure!(
+        executed.is_none_or(|counts| counts == (2, 2, 0)),
+        "one for the create and one for the update: {executed:?}"
+    );
     project.destroy()?.success()?;
     Ok(())
 }

@@ -116,13 +116,13 @@ fn create_resumes_after_ctrl_c() -> Result<()> {
         let project = project(&backend, Program::yaml_example())?;
         let running = project.spawn(UP)?;
         let world = backend.world().context("the model")?;
-        wait_for("a stack", || world.calls().iter().any(|call| call.action == "CreateStack"))?;
+        wait_for("a stack", || world.calls().iter().any(|call| call.action == "ExecuteChangeSet"))?;
         std::thread::sleep(Duration::from_secs(2));
         running.interrupt()?;
         let stopped = running.wait(&mut |_| ())?.failure()?;
         ensure!(!stopped.text().contains("exited prematurely"), "{}", stopped.text());
         project.up()?.success()?;
-        let created = world.calls().iter().filter(|call| call.action == "CreateStack" && call.outcome == "ok").count();
+        let created = world.calls().iter().filter(|call| call.params["ChangeSetType"] == "CREATE").count();
         assert_eq!(created, 1, "the second run joined the first");
         project.run(DESTROY)?.success()?;
         Ok(())

@@ -107,7 +107,11 @@ fn private_subnet_example() -> Result<()> {
 
 #[test]
 fn a_store_that_speaks_s3() -> Result<()> {
-    let config = [("subnetId", seed::PUBLIC_SUBNET), ("endpoint", "https://store.example.com:9000")];
+    let config = [
+        ("subnetId", seed::PUBLIC_SUBNET),
+        ("endpoint", "https://store.example.com:9000"),
+        ("assetBucket", seed::BUCKET),
+    ];
     let secrets = [("accessKey", "AKIAEXAMPLEOFASTORE0"), ("secretKey", CANARY)];
     or_skip(runs("s3-compatible", &config, &secrets))
 }

@@ -42,11 +42,11 @@ fn pulumi() -> Result<usize> {
         PulumiProject::with(Options { plugin: Some(folder()?.to_path_buf()), env: backend.env(), ..options })?;
     backend.configure(&project)?;
     let creates = [
-        ("CreateStack", 0, Effect::HoldBefore),
-        ("CreateStack", 0, Effect::HoldAfter),
+        ("ExecuteChangeSet", 0, Effect::HoldBefore),
+        ("ExecuteChangeSet", 0, Effect::HoldAfter),
         ("DescribeStackEvents", 0, Effect::HoldBefore),
     ];
-    let updates = [("UpdateStack", 0, Effect::HoldAfter), ("DescribeStackEvents", 0, Effect::HoldAfter)];
+    let updates = [("ExecuteChangeSet", 0, Effect::HoldAfter), ("DescribeStackEvents", 0, Effect::HoldAfter)];
     let deletes = [("DeleteStack", 0, Effect::HoldBefore), ("DeleteStack", 0, Effect::HoldAfter)];
     let mut killed = 0;
     killed += kills(world, PULUMI_PLUGIN, &creates, || project.spawn(UP))?;
@@ -66,8 +66,8 @@ fn tofu() -> Result<usize> {
     let backend = Backend::start(Aws::Model, SPEED)?;
     let world = backend.world().context("the model")?;
     let project = quickstart(Client::Tofu, &backend)?;
-    let creates = [("CreateStack", 0, Effect::HoldAfter), ("DescribeStackEvents", 0, Effect::HoldBefore)];
-    let updates = [("UpdateStack", 0, Effect::HoldBefore), ("UpdateStack", 0, Effect::HoldAfter)];
+    let creates = [("ExecuteChangeSet", 0, Effect::HoldAfter), ("DescribeStackEvents", 0, Effect::HoldBefore)];
+    let updates = [("ExecuteChangeSet", 0, Effect::HoldBefore), ("ExecuteChangeSet", 0, Effect::HoldAfter)];
     let deletes = [("DeleteStack", 0, Effect::HoldAfter)];
     let mut killed = 0;
     killed += kills(world, TERRAFORM_PLUGIN, &creates, || project.spawn(APPLY))?;

@@ -66,7 +66,7 @@ fn unit_tests_pass_on_the_nodes_python() -> Result<()> {
 #[test]
 fn unit_tests_pass_on_the_newest_python() -> Result<()> {
     if place::on_path("micromamba").is_none() {
-        return unit_tests(Path::new("python3"));
+        return unit_tests(&Environment::Aws.bin()?.join("python3"));
     }
     unit_tests(&conda::environment("newest-python")?.join("python3"))
 }

@@ -47,12 +47,6 @@ fn tables_in_memory_are_lost_with_their_catalog_or_nodes() -> Result<()> {
 }
 
 #[test]
-fn an_outage_comes_before_the_resources() -> Result<()> {
-    let version = |number| Program::default().with("stack.templateVersion", number);
-    announces(&version("5"), &version("6"), &["the cluster is down", "(AWS::EC2::LaunchTemplate)"])
-}
-
-#[test]
 fn an_unknown_subnet_is_named_as_the_cause() -> Result<()> {
     let after = unknown("network.subnetId", Program::default());
     announces(&Program::default(), &after, &["the only cause is an unknown value in network.subnet", "-target"])

@@ -74,7 +74,7 @@ fn options_of_resources() -> Result<()> {
     ensure!(stack_in(&backend, "eu-central-1", "options-b")?.as_deref() == Some("CREATE_COMPLETE"), "two regions: two");
     let calls = backend.world().context("the model")?.calls();
     let of = |name: &str| {
-        let at = calls.iter().position(|call| call.action == "CreateStack" && call.params["StackName"] == name);
+        let at = calls.iter().position(|call| call.action == "CreateChangeSet" && call.params["StackName"] == name);
         at.with_context(|| format!("{name} was not made"))
     };
     let (a, b) = (of("options-a")?, of("options-b")?);
@@ -146,7 +146,7 @@ fn automated(program: &Path, arguments: &[&str], carrier: Program, env: &[(Strin
     assert_eq!(seen["created"], "create", "{seen}");
     assert_eq!(seen["again"], "same", "{seen}");
     ensure!(seen["url"].as_str().is_some_and(|url| url.starts_with("http://")), "{seen}");
-    assert_eq!((count(&backend, "CreateStack")?, count(&backend, "DeleteStack")?), (1, 1));
+    assert_eq!((count(&backend, "ExecuteChangeSet")?, count(&backend, "DeleteStack")?), (1, 1));
     Ok(())
 }
 
@@ -237,7 +237,7 @@ fn one_process() -> Result<()> {
     let before = fs::read_to_string(&starts).unwrap_or_default().lines().count();
     project.run(UP)?.success()?;
     let during = fs::read_to_string(&starts)?.lines().count() - before;
-    assert_eq!(count(&backend, "CreateStack")?, 10);
+    assert_eq!(count(&backend, "ExecuteChangeSet")?, 10);
     // The YAML host starts one plugin to read the schema, and the engine starts another.
     ensure!(during <= 2, "{during} plugin processes for ten clusters");
     project.run(DESTROY)?.success()?;

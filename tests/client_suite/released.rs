@@ -1,105 +1,103 @@
-//! States and stacks from released plugins keep working with this one. Recordings are always tested. The released
-//! executables are not in the repository: set `STARBURST_RELEASED_PLUGIN` to test with one.
+//! Real clients go on with the states and stacks of released plugins. The released executables are not in the
+//! repository, so the tests that run them need `STARBURST_RELEASED_PLUGINS`.
 
-mod live;
 pub mod programs;
-mod recorded;
-
-use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use real_clients::missing::{Missing, or_skip};
-use real_clients::terraform::Planned;
-use real_clients::{Client, Options, PulumiProject, place, plugin, sdk};
+use real_clients::missing::or_skip;
+use real_clients::{PulumiProject, place, plugin, sdk};
 use serde_json::json;
 use starburst_tests::demo::Aws;
 use starburst_tests::demo::backend::Backend;
-use starburst_tests::demo::driver::variables;
+use starburst_tests::support::deployment::outcome::Inventory;
+use starburst_tests::support::deployment::{Deployment, Program, Tool};
+use starburst_tests::support::pulumi::TYPE;
+use starburst_tests::support::released::{self, Recordings, Scenario, VERSIONS, lifecycle};
 
-const VARIABLE: &str = "STARBURST_RELEASED_PLUGIN";
+use crate::programs::states::RECORD;
+
 /// Simulated seconds per real second.
 const SPEED: f64 = 60.0;
-/// The type of the resource in Pulumi's state.
-const TYPE: &str = "starburst:index:PrestoAlluxioCluster";
+const CLIENTS: [Tool; 2] = [Tool::Pulumi, Tool::Terraform];
 
-fn released() -> Result<PathBuf> {
-    let why = format!("it is no part of this repository; name an executable of version 0.1.0 in {VARIABLE}");
-    Ok(std::env::var_os(VARIABLE).map(PathBuf::from).ok_or_else(|| Missing::new("a released plugin", why))?)
+fn goes_on(client: &mut dyn Deployment, program: &Program, version: u32, scenario: Scenario) -> Result<()> {
+    let program = lifecycle::stays(client, program, version)?;
+    let program = lifecycle::upgrades(client, &program, version, scenario)?;
+    lifecycle::is_destroyed(client, &program)
 }
 
-/// Source of the state and the stack.
-enum Origin {
-    /// This released executable creates them.
-    Plugin(PathBuf),
-    /// They were recorded with this template version.
-    Recording(u32),
-}
-
-/// Installs an executable as the plugin.
-fn install(executable: &Path, folder: &Path) -> Result<()> {
-    let place = folder.join(plugin::PULUMI_PLUGIN);
-    // A running executable cannot be overwritten.
-    if place.exists() {
-        std::fs::remove_file(&place)?;
-    }
-    std::fs::copy(executable, &place).with_context(|| format!("copying {}", executable.display()))?;
-    Ok(())
+/// The benches run every recording.
+fn recorded_clusters_go_on(tool: Tool) -> Result<()> {
+    [(1, Scenario::Plain), (6, Scenario::Full)].into_iter().try_for_each(|(version, scenario)| {
+        let mut client = tool.start()?;
+        let program = released::replay(client.as_mut(), version, scenario)?;
+        goes_on(client.as_mut(), &program, version, scenario).with_context(|| format!("version {version}"))
+    })
 }
 
 #[test]
-fn a_released_state_works_in_pulumi() -> Result<()> {
-    or_skip(released().map(Origin::Plugin).and_then(by_pulumi))
+fn recorded_clusters_go_on_in_pulumi() -> Result<()> {
+    or_skip(recorded_clusters_go_on(Tool::Pulumi))
 }
 
 #[test]
-fn recorded_states_work_in_pulumi() -> Result<()> {
-    or_skip(recorded::VERSIONS.map(Origin::Recording).into_iter().try_for_each(by_pulumi))
+fn recorded_clusters_go_on_in_terraform() -> Result<()> {
+    or_skip(recorded_clusters_go_on(Tool::Terraform))
 }
 
-fn by_pulumi(origin: Origin) -> Result<()> {
-    let backend = Backend::start(Aws::Model, SPEED)?;
-    let folder = tempfile::tempdir()?;
-    install(&if let Origin::Plugin(released) = &origin { released.clone() } else { plugin::pulumi()? }, folder.path())?;
-    let options = Options::new(programs::yaml());
-    let project =
-        PulumiProject::with(Options { plugin: Some(folder.path().to_path_buf()), env: backend.env(), ..options })?;
-    backend.configure(&project)?;
-    if let Origin::Recording(version) = origin {
-        project.stack_import(&recorded::replay(&backend, version, "pulumi")?)?.success()?;
-    } else {
-        project.up()?.success()?;
-        recorded::record(&backend, "pulumi", &project.stack_export()?)?;
-    }
-    let name = project.outputs()?["stackName"].as_str().context("no output stackName")?.to_owned();
-    let made = backend.stack(&name)?.context("there is no stack")?.id;
-
-    install(&plugin::pulumi()?, folder.path())?;
-    let output = project.preview(&["--expect-no-changes"])?.success()?.text();
-    let bug = match project.stack_export()?.to_string() {
-        state if state.contains(r#""templateVersion":6"#) => "count(DISTINCT)",
-        state if state.contains(r#""templateVersion":5"#) => "HAProxy",
-        _ => "Alluxio's jars",
+#[test]
+fn live_clusters_of_released_plugins_go_on() -> Result<()> {
+    let continued = |version: u32, tool: Tool| {
+        let mut old = tool.start_released(&released::plugin(version)?)?;
+        let program = Scenario::Full.programs(version).remove(0);
+        old.apply(&program)?.success()?;
+        let mut client = tool.start_on(old.simulator())?;
+        client.load(&old.state()?)?;
+        goes_on(client.as_mut(), &program, version, Scenario::Full)
     };
-    ensure!(output.contains("SB1173") && output.contains(bug), "the bugs of its template are not listed:\n{output}");
-    project.refresh()?.success()?;
-    project.preview(&["--expect-no-changes"])?.success()?;
+    let mut all = VERSIONS.into_iter().flat_map(|(version, _)| CLIENTS.map(|tool| (version, tool)));
+    or_skip(
+        all.try_for_each(|(version, tool)| continued(version, tool).with_context(|| format!("{version}, {tool:?}"))),
+    )
+}
 
-    // A failure during a forced replacement could leave the same stack in the state twice.
-    let mut state = project.stack_export()?;
-    let all = state["deployment"]["resources"].as_array_mut().context("no resources")?;
-    let mut old = all.iter().find(|one| one["type"] == TYPE).context("no cluster")?.clone();
-    old["delete"] = json!(true);
-    all.push(old);
-    project.stack_import(&state)?.success()?;
-    let up = project.up()?.success()?;
-    ensure!(up.text().contains("is not deleted"), "{}", up.text());
-    assert_eq!(backend.stack(&name)?.context("the cluster was deleted")?.id, made);
+/// A failure during a forced replacement could leave the same stack in the state twice.
+#[test]
+fn a_stack_that_the_state_has_twice_is_not_deleted() -> Result<()> {
+    or_skip(Tool::Pulumi.start().and_then(|mut client| {
+        let program = released::replay(client.as_mut(), 5, Scenario::Plain)?;
+        let (before, mut state) = (Inventory::of(&client.simulator()), client.state()?);
+        let all = state["deployment"]["resources"].as_array_mut().context("no resources")?;
+        let mut old = all.iter().find(|one| one["type"] == TYPE).context("no cluster")?.clone();
+        old["delete"] = json!(true);
+        all.push(old);
+        client.load(&state)?;
+        client.apply(&program)?.success()?.shows("is not deleted")?;
+        ensure!(Inventory::of(&client.simulator()) == before, "the cluster was changed");
+        Ok(())
+    }))
+}
 
-    project.config_set_all(&[("workerCount", "4")])?;
-    project.up()?.success()?;
-    project.destroy()?.success()?;
-    ensure!(backend.stack(&name)?.is_none(), "the stack is still there");
-    Ok(())
+/// Writes the recordings again, if that is asked for.
+#[test]
+fn released_plugins_are_recorded() -> Result<()> {
+    let versions = VERSIONS.into_iter().filter(|_| std::env::var_os(RECORD).is_some());
+    std::thread::scope(|scope| {
+        let all = Vec::from_iter(versions.map(|(version, _)| scope.spawn(move || record(version))));
+        all.into_iter().try_for_each(|one| one.join().expect("a result"))
+    })
+}
+
+fn record(version: u32) -> Result<()> {
+    let mut recordings = Recordings::new();
+    for (tool, scenario) in
+        CLIENTS.into_iter().flat_map(|tool| Scenario::of_version(version).map(move |one| (tool, one)))
+    {
+        let (key, mut client) = (released::key(scenario, tool), tool.start_released(&released::plugin(version)?)?);
+        let applies = scenario.programs(version).into_iter().map(|one| released::record(client.as_mut(), &one));
+        recordings.insert(key.clone(), applies.collect::<Result<_>>().with_context(|| format!("{version}, {key}"))?);
+    }
+    released::save(version, &recordings)
 }
 
 /// Today's SDKs name where the plugin is downloaded, and Pulumi makes that part of the default provider's name.
@@ -121,44 +119,5 @@ fn with_a_newer_sdk() -> Result<()> {
     project.up()?.success()?;
     ensure!(project.stack_export()?.to_string().contains("github://"), "the newer SDK was not used");
     assert_eq!(project.outputs()?, made);
-    Ok(())
-}
-
-#[test]
-fn a_released_state_works_in_terraform() -> Result<()> {
-    or_skip(released().map(Origin::Plugin).and_then(by_terraform))
-}
-
-#[test]
-fn recorded_states_work_in_terraform() -> Result<()> {
-    or_skip(recorded::VERSIONS.map(Origin::Recording).into_iter().try_for_each(by_terraform))
-}
-
-fn by_terraform(origin: Origin) -> Result<()> {
-    let backend = Backend::start(Aws::Model, SPEED)?;
-    let project =
-        |plugin: Option<PathBuf>| programs::terraform(Client::Tofu, &backend, |options| options.plugin = plugin);
-    let state = match origin {
-        Origin::Recording(version) => recorded::replay(&backend, version, "terraform")?,
-        Origin::Plugin(released) => {
-            let before = project(Some(released))?;
-            before.apply(&[])?.success()?;
-            let state = serde_json::from_str(&before.state_file())?;
-            recorded::record(&backend, "terraform", &state)?;
-            state
-        }
-    };
-    let after = project(None)?;
-    let without_state = after.apply(&[])?;
-    ensure!(!without_state.status.success() && without_state.text().contains("SB3002"), "{without_state}");
-    std::fs::write(after.folder().join("terraform.tfstate"), state.to_string())?;
-    assert_eq!(after.plan(&["-refresh=false", "-detailed-exitcode"])?.status.code(), Some(0));
-    crate::programs::states::no_change(&after)?;
-    let mut more = json!(variables(&backend));
-    more["worker_count"] = json!(4);
-    after.set_variables(&more)?;
-    after.apply(&[])?.success()?;
-    assert_eq!(after.planned()?, Planned::Empty);
-    after.destroy()?.success()?;
     Ok(())
 }

@@ -12,8 +12,10 @@ use serde_json::{Value as Json, json};
 use starburst_core::ports::{
     CloudFormation as _, DeleteRequest, OnFailure, ParameterValue, Stack, StackRequest, TemplateSource,
 };
-use starburst_core::template::{BODY, COORDINATORS, JSON, METASTORE, NEWEST, SUPERSET, VERSION, WORKERS};
+use starburst_core::ports::{Encryption, ObjectStore as _};
+use starburst_core::template::{BODY, COORDINATORS, JSON, METASTORE, SUPERSET, VERSION, WORKERS};
 use starburst_provider::aws::{self, Aws as Clients, AwsConfig, StaticKeys};
+use starburst_schema::format::s3_parts;
 use starburst_tests::demo::Aws;
 use starburst_tests::demo::backend::{Backend, REGION};
 
@@ -277,7 +279,9 @@ fn on_ministack() -> Result<()> {
     let mut parameters = by_hand(id("vpcId")?, id("subnetId")?, 3);
     parameters.insert("ResourceTypes".to_owned(), "basic".to_owned());
     let parameters = parameters.into_iter().map(|(name, value)| (name, ParameterValue::Text(value))).collect();
-    let template = TemplateSource::Text(NEWEST.for_request(&parameters, &Json::Null));
+    let endpoint = backend.env().into_iter().find(|(name, _)| name == "AWS_ENDPOINT_URL").context("no endpoint")?.1;
+    let (bucket, _) = s3_parts(id("s3RootMount")?).context("no bucket")?;
+    let template = TemplateSource::Url(format!("{endpoint}/{bucket}/by-hand.json"));
     let request = StackRequest {
         parameters,
         capabilities: vec!["CAPABILITY_IAM".to_owned()],
@@ -288,6 +292,8 @@ fn on_ministack() -> Result<()> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     runtime.block_on(async {
         let clients = clients(&backend).await?;
+        let put = clients.objects.put(bucket, "by-hand.json", JSON.into(), &Encryption::BucketDefault).await;
+        put.map_err(|error| anyhow!("PutObject: {error:?}"))?;
         let made = clients.cloud_formation.create_stack("by-hand", false, &request).await;
         let stack_id = made.map_err(|error| anyhow!("CreateStack: {error:?}"))?;
         let stack = rested(&clients, &stack_id).await?.context("the stack is not there")?;

@@ -6,9 +6,8 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, ensure};
 use real_clients::linters;
 use serde_json::{Value as Json, json};
-use starburst_core::ports::ParameterValue;
 use starburst_core::template;
-use starburst_core::template::document::tree;
+use starburst_core::template::conditions::Conditions;
 
 use crate::template::lint_if_due;
 
@@ -130,23 +129,26 @@ struct Plain {
 
 impl Plain {
     fn template(values: &[(&str, &str)]) -> Result<Json> {
-        let mut given: BTreeMap<String, String> =
-            PLACE.iter().chain(values).map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect();
-        let sent = given.iter().map(|(name, text)| (name.clone(), ParameterValue::Text(text.clone()))).collect();
-        let text = template::version(template::VERSION).context("the newest version")?.shortest(&sent, &Json::Null);
-        given.extend(text.parameters);
-        let mut template = tree(&text.body).map_err(anyhow::Error::msg)?;
-        let conditions = template["Conditions"].as_object().into_iter().flatten();
-        let is_china = json!({ "Fn::Equals": [{ "Ref": "AWS::Partition" }, "aws-cn"] });
-        let conditions = conditions.filter(|(_, definition)| **definition != is_china).count();
-        ensure!(conditions == 0, "{conditions} conditions are left");
+        let given = PLACE.iter().chain(values).map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect();
+        let mut template = template::tree().clone();
         let plain = Self { parameters: template["Parameters"].take(), given };
         for section in ["Resources", "Outputs"] {
+            let members = template[section].as_object_mut().context("a section is a mapping")?;
+            members.retain(|_, member| {
+                let condition = member.as_object_mut().and_then(|member| member.remove("Condition"));
+                condition.is_none_or(|name| plain.holds(&name))
+            });
             template[section] = plain.written_out(&template[section]);
         }
         let members = template.as_object_mut().context("a template is a mapping")?;
-        members.retain(|name, _| ["Conditions", "Mappings", "Resources", "Outputs"].contains(&name.as_str()));
+        members.retain(|name, _| ["Mappings", "Resources", "Outputs"].contains(&name.as_str()));
         Ok(template)
+    }
+
+    /// Evaluates a condition outside of China.
+    fn holds(&self, name: &Json) -> bool {
+        let text = |node: &Json| Some(template::scalar_text(&self.written_out(node)));
+        Conditions { template: template::tree(), text: &text }.named(name.as_str().unwrap_or_default()) == Some(true)
     }
 
     /// Returns the typed value of a parameter, or `None` if `name` is not a parameter.
@@ -162,11 +164,15 @@ impl Plain {
     }
 
     fn written_out(&self, node: &Json) -> Json {
+        let is_set = |value: &Json| value["Ref"] != "AWS::NoValue";
         match node {
-            Json::Array(items) => items.iter().map(|item| self.written_out(item)).collect(),
+            Json::Array(items) => items.iter().map(|item| self.written_out(item)).filter(is_set).collect(),
+            Json::Object(_) if node["Fn::If"].is_array() => {
+                self.written_out(&node["Fn::If"][if self.holds(&node["Fn::If"][0]) { 1 } else { 2 }])
+            }
             Json::Object(members) => {
-                let members: serde_json::Map<_, _> =
-                    members.iter().map(|(name, member)| (name.clone(), self.written_out(member))).collect();
+                let members = members.iter().map(|(name, member)| (name.clone(), self.written_out(member)));
+                let members = serde_json::Map::from_iter(members.filter(|(_, member)| is_set(member)));
                 let function = members.iter().next().filter(|_| members.len() == 1);
                 function.and_then(|(name, argument)| self.call(name, argument)).unwrap_or(Json::Object(members))
             }
@@ -220,13 +226,9 @@ fn judged() -> Result<()> {
         std::fs::write(&file, Plain::template(values)?.to_string())?;
         files.push(file);
     }
-    // The text of a usual request, with its conditions.
-    let place = PLACE.iter().map(|(name, text)| ((*name).to_owned(), ParameterValue::Text((*text).to_owned())));
-    let sent = folder.path().join("request.yaml");
-    let newest = template::version(template::VERSION).context("the newest version")?;
-    let empty = newest.empty_by_default();
-    let parameters = empty.map(|name| (name.to_owned(), ParameterValue::Text(String::new()))).chain(place).collect();
-    std::fs::write(&sent, template::NEWEST.for_request(&parameters, &Json::Null).body)?;
+    // The text that the plugin uploads, with its conditions.
+    let sent = folder.path().join("upload.json");
+    std::fs::write(&sent, template::for_upload(&BTreeMap::new(), json!({}), Default::default()))?;
     files.push(sent);
     // Make sure that an invalid value is detected.
     let wrong = folder.path().join("wrong.json");

@@ -187,7 +187,7 @@ fn ctrl_c_in_the_middle_of_a_create_is_a_warning_and_the_next_apply_goes_on() ->
         let project = quickstart(Client::Tofu, &backend)?;
         let running = project.spawn(APPLY)?;
         let world = backend.world().context("the model")?;
-        wait_for("a stack", || world.calls().iter().any(|call| call.action == "CreateStack"))?;
+        wait_for("a stack", || world.calls().iter().any(|call| call.action == "ExecuteChangeSet"))?;
         std::thread::sleep(Duration::from_secs(1));
         running.interrupt()?;
         let stopped = running.wait(&mut |_| ())?;
@@ -198,7 +198,7 @@ fn ctrl_c_in_the_middle_of_a_create_is_a_warning_and_the_next_apply_goes_on() ->
         ensure!(plan.text().contains("0 to add, 1 to change, 0 to destroy"), "{}", plan.text());
         project.apply(&[])?.success()?;
         assert_eq!(project.planned()?, Planned::Empty);
-        let created = world.calls().iter().filter(|call| call.action == "CreateStack" && call.outcome == "ok").count();
+        let created = world.calls().iter().filter(|call| call.params["ChangeSetType"] == "CREATE").count();
         assert_eq!(created, 1, "the second run joined the first");
         Ok(())
     };
@@ -279,7 +279,7 @@ fn write_only_secret_never_leaks() -> Result<()> {
         }
         let calls = backend.world().context("the model")?.calls();
         ensure!(calls.iter().all(|call| !call.params.to_string().contains(CANARY)), "a recorded call holds the secret");
-        let updates = calls.iter().filter(|call| call.action == "UpdateStack").count();
+        let updates = calls.iter().filter(|call| call.params["ChangeSetType"] == "UPDATE").count();
         assert_eq!(updates, 1, "another version sends the secret again, and nothing else does");
         let old = project_of(Client::Terraform15, &backend, &module(&backend, &metastore(1)))?;
         let told = old.validate()?.failure()?.text();
@@ -358,7 +358,7 @@ fn create_before_destroy_with_the_same_name_touches_nothing() -> Result<()> {
         let id = backend.stack(STACK)?.context("there is no stack")?.id;
         let world = backend.world().context("the model")?;
         let mutations = || {
-            let mutating = ["CreateStack", "UpdateStack", "DeleteStack"];
+            let mutating = ["ExecuteChangeSet", "DeleteStack"];
             world.calls().iter().filter(|call| mutating.contains(&call.action.as_str()) && call.outcome == "ok").count()
         };
         let before = mutations();

@@ -59,7 +59,7 @@ pub fn digest_of(files: &[PathBuf]) -> Result<String> {
         hash.update((content.len() as u64).to_be_bytes());
         hash.update(&content);
     }
-    Ok(hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect())
+    Ok(hex::encode(hash.finalize()))
 }
 
 /// Returns lower-case hex SHA-256 of a file of any size.
@@ -69,7 +69,7 @@ pub fn sha256(file: &Path) -> Result<String> {
     loop {
         let count = reader.read(&mut buffer).with_context(|| format!("reading {}", file.display()))?;
         if count == 0 {
-            return Ok(hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect());
+            return Ok(hex::encode(hash.finalize()));
         }
         hash.update(&buffer[..count]);
     }

@@ -24,7 +24,7 @@ impl Ids {
     /// `digits` hexadecimal digits, at most 64.
     pub fn hex(&mut self, digits: usize) -> String {
         let n = self.number();
-        let mut text = hex(&Sha256::digest(format!("{}:{n}", self.seed).as_bytes()));
+        let mut text = hex::encode(Sha256::digest(format!("{}:{n}", self.seed).as_bytes()));
         text.truncate(digits);
         text
     }
@@ -47,12 +47,6 @@ impl Ids {
             })
             .collect()
     }
-}
-
-/// Returns bytes as lower-case hexadecimal digits.
-#[must_use]
-pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|b| format!("{b:02x}")).collect()
 }
 
 #[cfg(test)]

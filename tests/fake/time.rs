@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use chrono::{DateTime, SecondsFormat, Utc};
+
 /// A moment: milliseconds since 1970-01-01T00:00:00Z.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Timestamp(pub i64);
@@ -18,26 +20,19 @@ impl Timestamp {
     /// Formats as in AWS responses: `2026-11-22T21:23:00.123Z`.
     #[must_use]
     pub fn iso(self) -> String {
-        let (y, mo, d, h, mi, s, ms) = self.parts();
-        format!("{y:04}-{mo:02}-{d:02}T{h:02}:{mi:02}:{s:02}.{ms:03}Z")
+        self.utc().to_rfc3339_opts(SecondsFormat::Millis, true)
     }
 
     /// Formats as in scaling activity messages: `2026-11-22T21:23:00Z`.
     #[must_use]
     pub fn iso_seconds(self) -> String {
-        let (y, mo, d, h, mi, s, _) = self.parts();
-        format!("{y:04}-{mo:02}-{d:02}T{h:02}:{mi:02}:{s:02}Z")
+        self.utc().to_rfc3339_opts(SecondsFormat::Secs, true)
     }
 
     /// Formats as in HTTP headers: `Sun, 22 Nov 2026 21:23:00 GMT`.
     #[must_use]
     pub fn http(self) -> String {
-        const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
-        const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-        let (y, mo, d, h, mi, s, _) = self.parts();
-        let day = DAYS[usize::try_from(self.0.div_euclid(86_400_000).rem_euclid(7)).unwrap_or(0)];
-        let month = MONTHS[usize::try_from(mo - 1).unwrap_or(0)];
-        format!("{day}, {d:02} {month} {y:04} {h:02}:{mi:02}:{s:02} GMT")
+        self.utc().format("%a, %d %b %Y %T GMT").to_string()
     }
 
     /// Returns seconds since the epoch, as the JSON protocols write times.
@@ -46,20 +41,8 @@ impl Timestamp {
         self.0 as f64 / 1000.0
     }
 
-    fn parts(self) -> (i64, i64, i64, i64, i64, i64, i64) {
-        let days = self.0.div_euclid(86_400_000);
-        let in_day = self.0.rem_euclid(86_400_000);
-        // The civil calendar from a day number, by eras of 400 years.
-        let z = days + 719_468;
-        let era = z.div_euclid(146_097);
-        let doe = z.rem_euclid(146_097);
-        let yoe = (doe - doe / 1460 + doe / 36_524 - doe / 146_096) / 365;
-        let doy = doe - (365 * yoe + yoe / 4 - yoe / 100);
-        let mp = (5 * doy + 2) / 153;
-        let day = doy - (153 * mp + 2) / 5 + 1;
-        let month = if mp < 10 { mp + 3 } else { mp - 9 };
-        let year = yoe + era * 400 + i64::from(month <= 2);
-        (year, month, day, in_day / 3_600_000, in_day / 60_000 % 60, in_day / 1000 % 60, in_day % 1000)
+    fn utc(self) -> DateTime<Utc> {
+        DateTime::from_timestamp_millis(self.0).unwrap_or_default()
     }
 }
 

@@ -8,6 +8,7 @@ use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use super::{Options, Program, RealWorld, Wait, query};
+use crate::support::released;
 use real_clients::pulumi::{DESTROY, UP};
 use real_clients::{Line, PulumiProject, Run, plugin};
 
@@ -180,8 +181,18 @@ impl Cluster {
     /// Makes later commands use the plugin in this folder.
     pub fn set_plugin(&self, folder: &Path) -> Result<()> {
         let file = self.project.folder().join("Pulumi.yaml");
-        let [old, new] = [plugin::folder()?, folder].map(|folder| json!(folder).to_string());
-        Ok(std::fs::write(&file, std::fs::read_to_string(&file)?.replace(&old, &new))?)
+        let text = std::fs::read_to_string(&file)?;
+        let (program, _) = text.split_once("\nplugins:").context("the project names its plugin")?;
+        let plugins = json!({ "providers": [{ "name": "starburst", "path": folder }] });
+        Ok(std::fs::write(&file, format!("{program}\nplugins: {plugins}\n"))?)
+    }
+
+    /// Runs commands with the released plugin that creates this template version.
+    pub fn with_released<T>(&self, version: u32, commands: impl FnOnce() -> Result<T>) -> Result<T> {
+        let folder = plugin::installed(&released::plugin(version)?)?;
+        self.set_plugin(folder.path())?;
+        let result = commands();
+        self.set_plugin(plugin::folder()?).and(result)
     }
 
     /// Sets an input of the program, without deploying it.

@@ -52,9 +52,7 @@ impl Vault {
             return found.clone();
         }
         let seed = format!("{instance} {} {now:?}", all.len());
-        let hex = |salt: &str| -> String {
-            Sha256::digest(format!("{salt} {seed}")).iter().map(|byte| format!("{byte:02X}")).collect()
-        };
+        let hex = |salt: &str| -> String { hex::encode_upper(Sha256::digest(format!("{salt} {seed}"))) };
         let keys = Keys {
             id: format!("ASIA{}", &hex("id")[..16]),
             secret: hex("secret")[..40].to_owned(),

@@ -77,7 +77,7 @@ impl Service {
     fn token(&self, peer: IpAddr, seconds: u64) -> String {
         let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
         let digest = Sha256::digest(format!("{peer} {} {:?}", tokens.len(), Instant::now()));
-        let token: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
+        let token = hex::encode(digest);
         tokens.insert(token.clone(), (peer, Instant::now() + Duration::from_secs(seconds)));
         token
     }

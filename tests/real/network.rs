@@ -127,6 +127,6 @@ pub fn leave(namespace: &str) -> Result<()> {
 /// Returns the name of the bridge-side veth, hashed because interface names are limited to 15 characters.
 fn outer(id: &str) -> String {
     let digest = Sha256::digest(id.as_bytes());
-    let hex: String = digest.iter().take(6).map(|byte| format!("{byte:02x}")).collect();
+    let hex = hex::encode(&digest[..6]);
     format!("v-{hex}")
 }

@@ -137,7 +137,7 @@ impl Program {
 
     /// Sets `s3.endpoint`, which has no TLS. In a benchmark, S3's encryption would take time from the nodes' cores.
     pub fn s3_endpoint(self) -> Self {
-        self.with("s3.endpoint", s3::endpoint())
+        self.with("s3.endpoint", s3::endpoint()).asset_bucket()
     }
 
     /// Lets a node drain for ten minutes, for tests with long queries.

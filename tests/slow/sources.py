@@ -14,7 +14,7 @@ SHARED = (
     "Cargo.lock",
     "provider",
     "schema/src",
-    "schema/template-versions",
+    "schema/released/templates.jsonl",
     "sdk-gen/src/node_script*",
     "sdk-gen/src/template*",
     "tests/clients",

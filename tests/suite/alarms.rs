@@ -79,18 +79,3 @@ async fn a_small_cost_is_shown_in_cents() -> Result<()> {
     ensure!(output.contains("this change: about +$0.80 a month"), "{output}");
     Ok(())
 }
-
-#[tokio::test]
-async fn an_upgrade_switches_to_health_alarms() -> Result<()> {
-    let without_endpoints = with(named_cluster(), "/network/vpcEndpoints", json!("none"));
-    for (program, expected) in [(isolated(named_cluster()), ([2, 0], true)), (without_endpoints, ([0, 2], false))] {
-        let mut both = Both::instant().await?;
-        let at = |version: u32| with(with_topic(program.clone()), "/stack/templateVersion", json!(version.to_string()));
-        both.apply(&at(5)).await?;
-        assert_eq!((alarms(&both), has_endpoint(&both)), ([0, 2], false));
-        assert_eq!(both.previewed(&at(6)).await?.contains(NOTE), !expected.1);
-        both.apply(&at(6)).await?;
-        assert_eq!((alarms(&both), has_endpoint(&both)), expected);
-    }
-    Ok(())
-}

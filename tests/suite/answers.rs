@@ -3,11 +3,13 @@
 use anyhow::Result;
 use serde_json::{Value as Json, json};
 use starburst_tests::support::deployment::{Program, on_both};
+use starburst_tests::support::released::Scenario;
+
+use crate::old_stacks::{on_old, raised};
 
 use crate::saved_files::with_files;
 
 const GUARDS: &str = "presto.disabledGuards";
-const VERSION: &str = "stack.templateVersion";
 const INTERFACE: &str = "http://127.0.0.1:39999/api/v1/s3";
 
 fn with_catalog(connector: &str) -> Program {
@@ -23,7 +25,6 @@ fn a_newly_disabled_guard_gets_one_warning() -> Result<()> {
     let one = Program::default().with(GUARDS, json!(["cache-keys"]));
     on_both(|client| {
         client.preview(&one.with(GUARDS, json!(["cache-key"])))?.refused("use `cache-keys`")?;
-        client.preview(&one.with(VERSION, "6"))?.refused("needs version 7")?;
         client.preview(&one)?.success()?.shows("SB1228")?.shows("without `cache-keys`, caches confuse")?;
         client.apply(&one)?.success()?;
         client.preview(&one.with("ec2.workerCount", 3))?.success()?.lacks("SB1228")?;
@@ -62,8 +63,7 @@ fn retries_that_double_rows_are_refused() -> Result<()> {
         client.preview(&program)?.success()?.lacks("#31246")?;
         client.preview(&unguarded)?.refused("SB1227")?.shows("#31246")?.shows("take `repeated-commits` out of")?;
         client.preview(&unguarded.with("presto.version", 484))?.success()?;
-        client.preview(&program.with("presto.version", 477))?.refused("MERGE can write rows twice")?;
-        client.preview(&program.with(VERSION, "6"))?.success()?.shows("#31246").map(drop)
+        client.preview(&program.with("presto.version", 477))?.refused("MERGE can write rows twice").map(drop)
     })
 }
 
@@ -71,7 +71,6 @@ fn retries_that_double_rows_are_refused() -> Result<()> {
 fn deletion_vectors_get_a_warning_only_without_their_guard() -> Result<()> {
     let program = with_catalog("delta").with("presto.version", 476);
     on_both(|client| {
-        client.preview(&program.with(VERSION, "6"))?.shows("#29361")?.shows("#31252")?;
         client.preview(&program)?.shows("#28885")?.lacks("deletion vectors")?;
         client.apply(&program)?.success()?;
         let unguarded = client.preview(&program.with(GUARDS, json!(["deletion-vectors"])))?;
@@ -87,11 +86,7 @@ fn prestodb_takes_no_delta_catalog_that_returns_deleted_rows() -> Result<()> {
     on_both(|client| {
         client.preview(&program)?.refused("SB1227")?.shows("PrestoDB 0.296, the Delta Lake catalog `lake`")?;
         client.preview(&in_folder)?.refused("the Delta Lake catalog `old` would return deleted rows")?;
-        client.preview(&program.with("presto.release", "0.288"))?.success()?;
-        let old = program.with("presto.release", "0.289").with(VERSION, "6");
-        client.preview(&old)?.success()?;
-        client.apply(&old)?.success()?;
-        client.preview(&old.with(VERSION, "7"))?.refused("would return deleted rows").map(drop)
+        client.preview(&program.with("presto.release", "0.288"))?.success().map(drop)
     })
 }
 
@@ -112,8 +107,7 @@ fn catalogs_of_one_prestodb_connector_have_the_same_access_to_s3() -> Result<()>
             client.preview(&two(role("staff")))?.refused("`staff` and `sales` differ in hive.s3.iam-role")?;
         assert_eq!(differing.text.matches("differ in").count(), 1, "{}", differing.text);
         client.preview(&one.with("hiveMetastore.type", "glue"))?.refused("`sales` and `hive` differ")?;
-        client.preview(&in_folder)?.refused("differ in hive.s3.iam-role")?;
-        client.preview(&two(role("staff")).with(VERSION, "6"))?.success().map(drop)
+        client.preview(&in_folder)?.refused("differ in hive.s3.iam-role").map(drop)
     })
 }
 
@@ -125,14 +119,12 @@ fn an_iceberg_catalog_that_could_lose_commits_is_read_only() -> Result<()> {
     on_both(|client| {
         client.preview(&safe)?.success()?.lacks("SB1171")?;
         client.preview(&newer)?.success()?.shows("SB1171")?.shows("this catalog is read-only")?;
-        for program in [unguarded(&safe), unguarded(&newer), newer.with(VERSION, "6")] {
+        for program in [unguarded(&safe), unguarded(&newer)] {
             client.preview(&program)?.success()?.shows("give each table one writer")?.lacks("read-only")?;
         }
-        client.apply(&newer.with(VERSION, "6"))?.success()?;
-        let upgraded = newer.with(VERSION, "7");
-        client.preview(&upgraded)?.shows("this catalog is read-only")?;
-        client.apply(&upgraded)?.success()?;
-        client.preview(&upgraded.with("ec2.workerCount", 3))?.success()?.lacks("SB1171").map(drop)
+        client.preview(&newer)?;
+        client.apply(&newer)?.success()?;
+        client.preview(&newer.with("ec2.workerCount", 3))?.success()?.lacks("SB1171").map(drop)
     })
 }
 
@@ -152,7 +144,6 @@ fn only_nodes_send_requests_to_alluxio() -> Result<()> {
         for program in [&in_catalog, &in_mapping, &in_input] {
             client.preview(program)?.refused("SB1227")?.shows("add `alluxio-reads` to")?;
             client.preview(&program.with(GUARDS, json!(["alluxio-reads"])))?.success()?;
-            client.preview(&program.with(VERSION, "6"))?.success()?;
         }
         client.preview(&in_comment)?.success()?;
         let unguarded = in_catalog.with(GUARDS, json!(["alluxio-reads"]));
@@ -171,49 +162,16 @@ fn a_folder_in_the_mode_cluster_gets_advice_that_works() -> Result<()> {
     let (_other, delta) = with_files(&cluster, &[("catalog/events.properties", mapped)])?;
     on_both(|client| {
         client.preview(&direct)?.shows("copy the S3 properties of hive.properties")?.lacks("39999")?;
-        client.preview(&delta)?.success()?.lacks("SB1171")?;
-        client.preview(&delta.with(VERSION, "6"))?.shows("writes Delta tables through Alluxio").map(drop)
-    })
-}
-
-#[test]
-fn version_6_names_the_faults_that_apply() -> Result<()> {
-    let faults = [
-        "caches confuse",
-        "count(DISTINCT)",
-        "after DROP COLUMN",
-        "another table's folder",
-        "bucketing_version=2",
-        "count a file twice",
-    ];
-    let (hive, iceberg) = (with_catalog("hive"), with_catalog("iceberg"));
-    on_both(|client| {
-        for (program, expected) in [
-            (Program::default(), [false, true, false, false, false, false]),
-            (hive.clone(), [true, true, true, false, false, false]),
-            (iceberg.with("alluxio.mode", "cluster"), [true, true, false, true, false, true]),
-            (iceberg.with("presto.version", 484), [false, false, false, true, false, false]),
-            (on_prestodb(&hive), [false, false, true, false, true, true]),
-        ] {
-            let preview = client.preview(&program.with(VERSION, "6"))?.shows("SB1173")?.shows("use `7` to upgrade")?;
-            assert_eq!(faults.map(|fault| preview.text.contains(fault)), expected, "{}", preview.text);
-            client.preview(&program)?.success()?.lacks("SB1173")?;
-        }
-        Ok(())
+        client.preview(&delta)?.success()?.lacks("SB1171").map(drop)
     })
 }
 
 #[test]
 fn the_upgrade_names_the_statements_that_guards_refuse() -> Result<()> {
-    let old = with_catalog("hive").with(VERSION, "6");
-    let new = old.with(VERSION, "7");
-    on_both(|client| {
-        client.apply(&old)?.success()?;
-        client.preview(&old)?.shows("SB1173")?.empty()?;
-        client.preview(&new.with(GUARDS, json!(["hive-columns"])))?.success()?.lacks("guards now refuse")?;
-        client.preview(&new)?.shows("guards now refuse DROP COLUMN")?.lacks("deletion vectors")?.lacks("SB1173")?;
-        client.apply(&new)?.success()?;
-        client.preview(&new)?.empty().map(drop)
+    on_old(6, Scenario::Full, |client, program| {
+        let unguarded = program.with(GUARDS, json!(["hive-columns", "table-folders"]));
+        client.preview(&unguarded)?.success()?.lacks("guards now refuse")?;
+        client.preview(&raised(program))?.shows("guards now refuse DROP COLUMN")?.lacks("deletion vectors").map(drop)
     })
 }
 
@@ -227,7 +185,6 @@ fn workers_spill_only_together_with_the_coordinators() -> Result<()> {
     let advised = without_path.with("presto.workerProperties", path);
     on_both(|client| {
         client.preview(&only_workers)?.refused("SB1224")?.shows("every join fails")?;
-        client.preview(&only_workers.with(VERSION, "6"))?.success()?.shows("every join fails")?;
         client.preview(&without_path)?.shows("keep spill-enabled for all nodes, and set spiller-spill-path in")?;
         client.preview(&advised)?.success()?.lacks("SB1")?;
         client.apply(&advised)?.success()?;

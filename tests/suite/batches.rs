@@ -25,12 +25,11 @@ fn roll(client: &mut dyn Deployment, program: &Program, batch: u32) -> Result<Ou
 }
 
 #[test]
-fn version_6_rolls_in_four_batches() -> Result<()> {
+fn workers_roll_in_four_batches() -> Result<()> {
     on_both(|client| {
-        let program = Program::default().with("ec2.workerCount", 7).with("stack.templateVersion", "5");
+        let program = Program::default().with("ec2.workerCount", 7);
         client.apply(&program)?.success()?;
-        client.preview(&program.with(TYPE, "r5.xlarge"))?.shows("7 batches of 1")?.shows("needs 4 more vCPUs")?;
-        let program = program.with("stack.templateVersion", "6");
+        let program = program.with(TYPE, "r5.4xlarge");
         roll(client, &program, 2)?.shows("needs 32 more vCPUs of your EC2 quota, for 2 extra workers")?;
         // This input alone does not reach the stack.
         let program = program.with(BATCH, "4");

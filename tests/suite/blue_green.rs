@@ -173,7 +173,7 @@ async fn an_idle_cluster_boots_its_old_worker_before_the_update() -> Result<()> 
     let calls = both.terraform.calls();
     let time_of =
         |action| calls.iter().rfind(|(_, call)| call.action == action).map(|(_, call)| call.at.0).expect(action);
-    let waited = time_of("UpdateStack") - time_of("UpdateAutoScalingGroup");
+    let waited = time_of("ExecuteChangeSet") - time_of("UpdateAutoScalingGroup");
     ensure!((100_000..4 * MINUTE).contains(&waited), "the update waited {waited} ms for a boot of 100 s");
     Ok(())
 }

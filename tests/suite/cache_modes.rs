@@ -98,14 +98,6 @@ fn with_package(file: &str) -> Json {
     with(named_cluster(), "/presto", json!({ "packageUri": format!("s3://analytics-data/{file}.tar.gz") }))
 }
 
-fn on_template(version: &str) -> Json {
-    with(named_cluster(), "/stack/templateVersion", json!(version))
-}
-
-fn on_version_6(program: Json) -> Json {
-    with(program, "/stack/templateVersion", json!("6"))
-}
-
 #[tokio::test]
 async fn the_mode_cluster_is_never_chosen_unasked() -> Result<()> {
     let prestodb = with(named_cluster(), "/presto", json!({ "distribution": "prestodb", "release": "0.287" }));
@@ -128,14 +120,8 @@ async fn the_mode_cluster_is_never_chosen_unasked() -> Result<()> {
 }
 
 #[tokio::test]
-async fn a_new_cluster_is_tiered_if_its_engine_and_template_allow_it() -> Result<()> {
-    for (program, mode) in [
-        (named_cluster(), "tiered"),
-        (with_package("trino-server-464"), "tiered"),
-        (on_version_6(with_package("trino-server-463")), "cluster"),
-        (on_version_6(with_package("renamed")), "cluster"),
-        (on_template("4"), "cluster"),
-    ] {
+async fn a_new_cluster_is_tiered_if_its_engine_allows_it() -> Result<()> {
+    for (program, mode) in [(named_cluster(), "tiered"), (with_package("trino-server-464"), "tiered")] {
         let mut both = Both::instant().await?;
         both.apply(&program).await?;
         assert_eq!([&both.parameter("AlluxioMode"), &both.state()?["alluxio"]["mode"]], [mode; 2], "{program}");
@@ -149,32 +135,14 @@ async fn a_new_cluster_is_tiered_if_its_engine_and_template_allow_it() -> Result
 #[tokio::test]
 async fn a_cluster_keeps_its_mode_without_the_input() -> Result<()> {
     let in_mode = |mode| with(named_cluster(), "/alluxio/mode", json!(mode));
-    for (first, mode) in [
-        (on_template("3"), "cluster"),
-        (on_template("4"), "cluster"),
-        (in_mode("cluster"), "cluster"),
-        (in_mode("tiered"), "tiered"),
-    ] {
+    for (first, mode) in [(in_mode("cluster"), "cluster"), (in_mode("tiered"), "tiered")] {
         let mut both = Both::instant().await?;
         both.apply(&first).await?;
-        let next = with(on_template("5"), "/ec2/workerCount", json!(4));
+        let next = with(named_cluster(), "/ec2/workerCount", json!(4));
         let preview = both.previewed(&next).await?;
         ensure!(!preview.contains("restarts"), "{preview}");
         assert_eq!(both.apply(&next).await?, Outcome::Done(Action::Update));
         assert_eq!(both.parameter("AlluxioMode"), mode, "{first}");
-    }
-    Ok(())
-}
-
-#[tokio::test]
-async fn downgrade_falls_back_to_cluster_mode() -> Result<()> {
-    for (next, code) in [(on_version_6(with_package("trino-server-463")), "1180"), (on_template("4"), "1161")] {
-        let mut both = Both::instant().await?;
-        both.apply(&named_cluster()).await?;
-        says(&format!("{:?}", both.apply(&with(next.clone(), "/alluxio/mode", json!("tiered"))).await?), &[code])?;
-        says(&both.previewed(&next).await?, &["the whole cluster restarts", "Trino's own cache is turned off"])?;
-        both.apply(&next).await?;
-        assert_eq!(both.parameter("AlluxioMode"), "cluster");
     }
     Ok(())
 }
@@ -192,16 +160,15 @@ async fn a_removed_mode_and_release_also_stay_in_later_updates() -> Result<()> {
 
 #[tokio::test]
 async fn own_s3_settings_get_a_warning() -> Result<()> {
-    for (mode, version, encryption, expected) in [
-        ("cluster", "6", "KMS", Some("would ignore, so it bypasses Alluxio")),
-        ("cluster", "5", "KMS", Some("ignores for the files")),
-        ("cluster", "6", "NONE", None),
-        ("tiered", "6", "KMS", None),
+    for (mode, encryption, expected) in [
+        ("cluster", "KMS", Some("would ignore, so it bypasses Alluxio")),
+        ("cluster", "NONE", None),
+        ("tiered", "KMS", None),
     ] {
         let (_folder, of_folder) = with_folder(&[("catalog/hive.properties", &format!("s3.sse.type={encryption}"))])?;
         let of_input = with(named_cluster(), "/catalogs/lake/iceberg/properties", json!({ "s3.sse.type": encryption }));
         for program in [of_folder, of_input] {
-            let program = with(with(program, "/alluxio/mode", json!(mode)), "/stack/templateVersion", json!(version));
+            let program = with(program, "/alluxio/mode", json!(mode));
             let shown = Both::instant().await?.previewed(&with(program, "/hiveMetastore/type", json!("glue"))).await?;
             let warning = format!("sets s3.sse.type, which Alluxio {}", expected.unwrap_or_default());
             assert_eq!(shown.contains(&warning), expected.is_some(), "{shown}");

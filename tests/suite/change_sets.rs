@@ -148,7 +148,7 @@ async fn a_create_makes_no_change_set(score: &mut Score) -> Result<()> {
     score.previews += 1;
     assert_eq!(actions(&accepted(&bench.simulator)), Vec::<&str>::new());
     created(&bench, &workers(3)).await?;
-    assert_eq!(actions(&accepted(&bench.simulator)), ["CreateStack"]);
+    assert_eq!(actions(&accepted(&bench.simulator)), ["CreateChangeSet", "ExecuteChangeSet"]);
     assert_eq!(in_review(&bench.simulator), 0);
     Ok(())
 }

@@ -29,11 +29,13 @@ fn five_workers() -> Json {
 }
 
 /// Counts the started operations of a kind (`CREATE`, `UPDATE`, `DELETE`) on all stacks, including deleted ones.
+/// A stack whose first change set was never executed does not count.
 fn started(bench: &Bench, kind: &str) -> usize {
     let status = format!("{kind}_IN_PROGRESS");
     bench.simulator.with(|state| {
         let stacks = state.places.values().flat_map(|region| region.stacks.values());
         stacks
+            .filter(|stack| stack.events.iter().any(|event| event.status == "CREATE_IN_PROGRESS"))
             .flat_map(|stack| stack.events.iter().filter(|event| event.logical == stack.name))
             .filter(|event| event.status == status)
             .count()
@@ -117,13 +119,13 @@ async fn expired_credentials_lose_no_cluster() -> Result<()> {
 #[tokio::test]
 async fn a_forbidden_create_names_the_action() -> Result<()> {
     let bench = Bench::new().await?;
-    bench.simulator.settings(|settings| settings.denied.push("cloudformation:CreateStack".to_owned()));
+    bench.simulator.settings(|settings| settings.denied.push("cloudformation:CreateChangeSet".to_owned()));
     let apply_failure = failed(bench.create(&three_workers()).await?)?;
     assert_eq!(apply_failure.code, Code::PermissionDenied, "{}", apply_failure.text);
     ensure!(apply_failure.text.contains("SB2001"), "{}", apply_failure.text);
-    ensure!(apply_failure.text.contains("cloudformation:CreateStack"), "{}", apply_failure.text);
+    ensure!(apply_failure.text.contains("cloudformation:CreateChangeSet"), "{}", apply_failure.text);
     ensure!(apply_failure.partial.is_none(), "nothing was made");
-    assert_eq!(calls(&bench, "CreateStack"), 1, "a refusal is not asked for again");
+    assert_eq!(calls(&bench, "CreateChangeSet"), 1, "a refusal is not asked for again");
     Ok(())
 }
 
@@ -132,11 +134,11 @@ async fn forbidden_updates_and_deletes_keep_the_state() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
     bench.simulator.settings(|settings| {
-        settings.denied = vec!["cloudformation:UpdateStack".to_owned(), "cloudformation:DeleteStack".to_owned()];
+        settings.denied = vec!["cloudformation:ExecuteChangeSet".to_owned(), "cloudformation:DeleteStack".to_owned()];
     });
     let apply_failure = failed(bench.update(&stored, &five_workers()).await?)?;
     ensure!(
-        apply_failure.text.contains("SB2001") && apply_failure.text.contains("UpdateStack"),
+        apply_failure.text.contains("SB2001") && apply_failure.text.contains("ExecuteChangeSet"),
         "{}",
         apply_failure.text
     );
@@ -172,7 +174,7 @@ async fn reads_that_are_forbidden_stop_no_create() -> Result<()> {
 
 #[tokio::test]
 async fn throttling_fails_no_operation() -> Result<()> {
-    for action in ["CreateStack", "UpdateStack", "DeleteStack", "DescribeStacks", "DescribeStackEvents"] {
+    for action in ["CreateChangeSet", "ExecuteChangeSet", "DeleteStack", "DescribeStacks", "DescribeStackEvents"] {
         let bench = Bench::new().await?;
         // More consecutive failures than the SDK retries.
         bench.simulator.fault("cloudformation", action, 1, 5, Effect::Throttle);
@@ -218,7 +220,7 @@ async fn lost_calls_are_retried_without_duplicates() -> Result<()> {
     }
     // The SDK backs off in real time, so run all cases concurrently.
     let mut lives = tokio::task::JoinSet::new();
-    for action in ["CreateStack", "UpdateStack", "DeleteStack"] {
+    for action in ["CreateChangeSet", "ExecuteChangeSet", "DeleteStack"] {
         for (effect, times, tokens) in cases.clone() {
             lives.spawn(async move {
                 let life = one_life_with(&effect, action, times, tokens).await;
@@ -251,7 +253,7 @@ async fn five_clusters_at_once_share_the_rates_of_an_account() -> Result<()> {
     let bench = Bench::new().await?;
     bench.simulator.settings(|settings| {
         settings.pause_after_throttling = 500;
-        let rates = [("CreateStack", 0.5, 1.0), ("DescribeStacks", 1.0, 10.0), ("DescribeStackEvents", 2.0, 4.0)];
+        let rates = [("CreateChangeSet", 0.5, 1.0), ("DescribeStacks", 1.0, 10.0), ("DescribeStackEvents", 2.0, 4.0)];
         settings.rates = rates
             .into_iter()
             .map(|(action, rate, burst)| (format!("cloudformation:{action}"), (rate, burst)))

@@ -48,12 +48,7 @@ async fn only_an_empty_list_removes_the_security_groups() -> Result<()> {
         both.apply(&groups(ids)).await?;
         assert_eq!(both.parameter("SecurityGroups"), *sent);
     }
-    says(
-        &both.previewed(&groups(json!([seed::OTHER_SECURITY_GROUP]))).await?,
-        &["not in the VPC of network.subnet_id"],
-    )?;
-    let older = with(with_subnet_only(), "/stack/templateVersion", json!("4"));
-    says(&Both::instant().await?.previewed(&older).await?, &["SB1161", "name a security group"])
+    says(&both.previewed(&groups(json!([seed::OTHER_SECURITY_GROUP]))).await?, &["not in the VPC of network.subnet_id"])
 }
 
 #[tokio::test]

@@ -50,7 +50,7 @@ async fn the_program_that_made_a_stack_changes_nothing_after_its_import() -> Res
 }
 
 #[tokio::test]
-async fn an_update_after_an_import_keeps_the_parameters_that_the_request_left_out() -> Result<()> {
+async fn an_update_after_an_import_creates_no_endpoints() -> Result<()> {
     let larger = with(named_cluster(), "/ec2/workerCount", json!(5));
     let mut stacks = Vec::new();
     for is_imported in [false, true] {
@@ -62,7 +62,7 @@ async fn an_update_after_an_import_keeps_the_parameters_that_the_request_left_ou
         assert_eq!(both.apply(&larger).await?, Outcome::Done(Action::Update));
         stacks.push((both.parameter("VpcEndpoints"), both.objects("AWS::EC2::VPCEndpoint")));
     }
-    assert_eq!(stacks, [(Json::Null, Vec::new()), (Json::Null, Vec::new())]);
+    assert_eq!(stacks, vec![(json!(vec!["no"; 10]), Vec::new()); 2]);
     Ok(())
 }
 

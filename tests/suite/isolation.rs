@@ -7,14 +7,12 @@ use fake_aws::state::AccountRegion;
 use fake_aws::{ACCOUNT, World, ingress, seed};
 use serde_json::{Value as Json, json};
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, created, updated};
-use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
 use crate::parity::both::{Both, Outcome, named_cluster};
 use crate::preview_warnings::says;
 use crate::rolling::world::{instances, pass};
 
-const UPDATED: Outcome = Outcome::Done(Action::Update);
 /// An address in the cluster's subnet that no node has.
 const NEIGHBOUR: &str = "10.0.3.250";
 
@@ -84,28 +82,6 @@ fn are_open(both: &Both) -> Result<[bool; 2]> {
 }
 
 #[tokio::test]
-async fn an_upgrade_isolates_the_nodes_and_keeps_the_security_group() -> Result<()> {
-    let mut both = Both::instant().await?;
-    both.apply(&with(all_roles(), "/stack/templateVersion", json!("4"))).await?;
-    let group = both.state()?["security_group_id"].clone();
-    assert_eq!(are_open(&both)?, [true; 2]);
-
-    let upgraded = with(all_roles(), "/stack/templateVersion", json!("5"));
-    says(&both.previewed(&upgraded).await?, &["this takes two updates", "network.security_group_ids"])?;
-    assert_eq!(both.apply(&upgraded).await?, UPDATED);
-    assert_eq!((are_open(&both)?, &both.state()?["security_group_id"]), ([false; 2], &group));
-    assert_eq!(both.apply(&upgraded).await?, Outcome::Done(Action::NoOp));
-
-    let simulator = &both.pulumi.simulator;
-    for role in ["Coordinators", "Workers", "Metastore", "Superset"] {
-        let id = node(simulator, role)?;
-        let groups = simulator.with(|w| w.region(&place()).ec2["instance"][&id]["groupSet"].to_string());
-        ensure!(groups.contains(&physical(simulator, "SecurityGroup")?), "{role}: {groups}");
-    }
-    Ok(())
-}
-
-#[tokio::test]
 async fn four_groups_of_the_user_are_accepted_with_a_warning() -> Result<()> {
     let mut both = Both::instant().await?;
     says(&both.previewed(&with_groups(4)).await?, &["SB1192", "at most three groups"])?;
@@ -123,13 +99,14 @@ async fn the_ports_stay_open_while_old_nodes_drain_and_an_interrupted_upgrade_st
     let bench = Bench::new().await?;
     let simulator = &bench.simulator;
     simulator.settings(|settings| settings.roll_waits_for_hook = false);
-    let stored = created(&bench, &with(all_roles(), "/stack/templateVersion", json!("4"))).await?;
+    let (stored, program) = bench.replay(4, starburst_tests::support::released::Scenario::Plain)?;
+    let program = with(with(program, "/superset/enabled", json!(true)), "/hiveMetastore/type", json!("standalone"));
     simulator.load(REGION, STACK, Some(Load::default()));
     pass(simulator, 300_000);
 
     // The second update is refused, as if the credentials had expired.
-    simulator.fault("cloudformation", "UpdateStack", 1, 1, fake_aws::Effect::denied());
-    let upgraded = with(all_roles(), "/stack/templateVersion", json!("5"));
+    simulator.fault("cloudformation", "CreateChangeSet", 1, 1, fake_aws::Effect::denied());
+    let upgraded = with(program, "/stack/templateVersion", json!("latest"));
     let apply_failure = bench.update(&stored, &upgraded).await?.err().context("the second update fails")?;
     let halfway = apply_failure.partial.context("the first update is in the state")?;
     let workers = instances(simulator, "Workers");

@@ -117,17 +117,6 @@ async fn a_marked_tag_stays_encrypted_while_a_launch_template_has_it() -> Result
 }
 
 #[tokio::test]
-async fn an_upgrade_of_the_template_brings_the_tags() -> Result<()> {
-    let mut both = Both::instant().await?;
-    let of_version = |version: &str| with(tagged(named_cluster(), "0420"), "/stack/templateVersion", json!(version));
-    both.apply(&of_version("3")).await?;
-    assert_eq!(on_volumes(&both.pulumi.simulator), BTreeSet::new());
-    both.apply(&of_version("4")).await?;
-    assert_eq!(on_volumes(&both.pulumi.simulator), ["0420".to_owned()].into());
-    Ok(())
-}
-
-#[tokio::test]
 async fn tags_that_do_not_fit_into_a_request_go_through_the_bucket() -> Result<()> {
     let mut tags: Json = (0..18).map(|number| (format!("tag{number}"), "v".repeat(200))).collect();
     tags[KEY] = json!("0420");

@@ -53,7 +53,18 @@ async fn a_cluster_is_made_scaled_and_removed() -> Result<()> {
 
     bench.delete(&stored).await?;
     assert_eq!(stack_status(&bench), None);
-    assert_eq!(accepted(&bench), ["CreateStack", "SetStackPolicy", "UpdateStack", "DeleteStack"]);
+    assert_eq!(
+        accepted(&bench),
+        [
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "SetStackPolicy",
+            "DeleteChangeSet",
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "DeleteStack"
+        ]
+    );
     Ok(())
 }
 
@@ -250,7 +261,7 @@ async fn a_forced_replacement_is_refused_while_the_old_cluster_is_there() -> Res
         "{}",
         apply_failure.text
     );
-    assert_eq!(accepted(&bench), ["CreateStack", "SetStackPolicy"]);
+    assert_eq!(accepted(&bench), ["CreateChangeSet", "ExecuteChangeSet", "SetStackPolicy"]);
     bench.delete(&old).await.map_err(|status| anyhow::anyhow!("{status}"))?;
     assert_eq!(stack_status(&bench), None, "a deletion that is meant deletes");
     let anew = created(&bench, &three_workers()).await?;

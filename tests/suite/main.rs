@@ -29,6 +29,7 @@ mod lifecycle;
 mod mirror;
 mod newer_record;
 mod nulls;
+mod old_stacks;
 mod other_clusters;
 mod ownership;
 mod parity;

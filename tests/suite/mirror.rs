@@ -25,22 +25,15 @@ fn fill(both: &Both, list: &str) {
     }
 }
 
-fn on_version_6() -> Json {
-    with(program(), "/stack/templateVersion", json!("6"))
-}
-
 fn rebuilt() -> String {
     format!("{}  {}\n", "0".repeat(64), releases::file(483))
 }
 
 #[tokio::test]
 async fn a_new_cluster_takes_the_newest_release_that_its_mirror_holds_and_keeps_it() -> Result<()> {
-    for (program, list, release) in [
-        (program(), published(476) + &published(483), 483),
-        (program(), published(484), 484),
-        (on_version_6(), published(476), 476),
-        (on_version_6(), published(476) + &rebuilt(), 476),
-    ] {
+    for (program, list, release) in
+        [(program(), published(476) + &published(483), 483), (program(), published(484), 484)]
+    {
         let mut both = Both::instant().await?;
         fill(&both, &list);
         let output = both.previewed(&program).await?;
@@ -49,8 +42,6 @@ async fn a_new_cluster_takes_the_newest_release_that_its_mirror_holds_and_keeps_
         assert_eq!(both.state()?["presto"]["version"], release, "{list}");
         fill(&both, &published(483));
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::NoOp));
-        let upgraded = with(program, "/stack/templateVersion", json!("7"));
-        ensure!(matches!(both.apply(&upgraded).await?, Outcome::Done(_)));
         assert_eq!(both.parameter("PrestoVersion"), release.to_string());
     }
     Ok(())

@@ -60,12 +60,12 @@ fn lay(base: &mut Json, patch: &Json) {
 async fn create_update_and_destroy_match() -> Result<()> {
     let mut both = Both::new().await?;
     assert_eq!(both.apply(&three_workers()).await?, Outcome::Done(Action::Create));
-    assert_eq!(both.changes(), ["CreateStack", "SetStackPolicy"]);
+    assert_eq!(both.changes(), ["PutObject", "CreateChangeSet", "ExecuteChangeSet", "SetStackPolicy"]);
     assert_eq!(both.apply(&three_workers()).await?, Outcome::Done(Action::NoOp));
     assert_eq!(both.changes(), Vec::<String>::new());
     let five = over(&three_workers(), &json!({ "ec2": { "workerCount": 5 } }));
     assert_eq!(both.apply(&five).await?, Outcome::Done(Action::Update));
-    assert_eq!(both.changes(), ["UpdateStack"]);
+    assert_eq!(both.changes(), ["PutObject", "DeleteChangeSet", "CreateChangeSet", "ExecuteChangeSet"]);
     let bigger = over(&five, &json!({ "ec2": { "workerInstanceType": "r5.4xlarge" } }));
     assert_eq!(both.apply(&bigger).await?, Outcome::Done(Action::Update));
     for simulator in both.simulators() {
@@ -178,7 +178,10 @@ async fn failed_protected_stack_is_recreated() -> Result<()> {
     let protected = over(&three_workers(), &json!({ "stack": { "terminationProtection": true } }));
     ensure!(matches!(both.apply(&protected).await?, Outcome::Failed(_)), "it fails");
     assert_eq!(both.apply(&protected).await?, Outcome::Done(Action::Create));
-    assert_eq!(both.changes(), ["UpdateTerminationProtection", "DeleteStack", "CreateStack", "SetStackPolicy"]);
+    assert_eq!(
+        both.changes(),
+        ["PutObject", "CreateChangeSet", "ExecuteChangeSet", "UpdateTerminationProtection", "SetStackPolicy"]
+    );
     Ok(())
 }
 
@@ -206,8 +209,8 @@ async fn denied_update_keeps_the_stack_policy() -> Result<()> {
     let (mut both, guarded, larger) = guarded().await?;
     for simulator in both.simulators() {
         let denied =
-            ApiError::new(403, "AccessDenied", "User: x is not authorized to perform: cloudformation:UpdateStack");
-        simulator.fault("cloudformation", "UpdateStack", 0, 1, Effect::Error(denied));
+            ApiError::new(403, "AccessDenied", "User: x is not authorized to perform: cloudformation:ExecuteChangeSet");
+        simulator.fault("cloudformation", "ExecuteChangeSet", 0, 1, Effect::Error(denied));
     }
     ensure!(matches!(both.apply(&over(&three_workers(), &larger)).await?, Outcome::Failed(_)), "it is denied");
     ensure!(matches!(both.apply(&over(&guarded, &larger)).await?, Outcome::Failed(_)), "the policy holds");

@@ -13,8 +13,8 @@ use starburst_schema::permissions::{CLOUD_FORMATION, PLUGIN, TYPES, action_of};
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, Stored};
 use starburst_tests::support::with;
 
-/// Permissions whose absence causes only a warning: the create is not marked as finished.
-const ANOTHER_WAY: &[&str] = &["cloudformation:SetStackPolicy"];
+/// Permissions whose absence causes only a message: the create is not marked as finished, or something unused is left.
+const ANOTHER_WAY: &[&str] = &["cloudformation:SetStackPolicy", "cloudformation:DeleteChangeSet", "s3:DeleteObject"];
 
 /// Permissions that `life` does not use, each with the test or feature that needs it.
 const ELSEWHERE: &[(&str, &str)] = &[
@@ -24,7 +24,7 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("cloudformation:BatchDescribeTypeConfigurations", "CloudFormation asks for it behind DetectStackDrift"),
     ("cloudformation:CancelUpdateStack", "faults: an update that is interrupted with cancelUpdate"),
     ("cloudformation:ContinueUpdateRollback", "status_table::recoveries"),
-    ("cloudformation:DeleteChangeSet", "change_sets: a preview that is not applied"),
+    ("cloudformation:CreateStack", "existing_stacks: a small template of the user's"),
     ("cloudformation:DescribeStackDriftDetectionStatus", "drift: full detection"),
     ("cloudformation:DescribeStackResourceDrifts", "drift: full detection"),
     ("cloudformation:DetectStackDrift", "drift: full detection"),
@@ -45,9 +45,7 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("route53:GetHostedZone", "first_cluster"),
     ("route53:ListHostedZonesByVPC", "company"),
     ("route53:ListResourceRecordSets", "replacement"),
-    ("s3:DeleteObject", "template_delivery: a template from a bucket"),
     ("s3:GetObject", "template_delivery: a template from a bucket"),
-    ("s3:PutObject", "template_delivery: a template from a bucket"),
     ("secretsmanager:DescribeSecret", "secrets that are named by ARN"),
 ];
 
@@ -180,7 +178,7 @@ async fn each_missing_permission_is_reported_or_optional() -> Result<()> {
             }
         }
     }
-    for needed in ["cloudformation:CreateStack", "cloudformation:UpdateStack", "cloudformation:DeleteStack"] {
+    for needed in ["cloudformation:CreateChangeSet", "cloudformation:ExecuteChangeSet", "cloudformation:DeleteStack"] {
         ensure!(named.iter().any(|action| action == needed), "{needed} is not needed: {named:?}");
     }
     let reads = |action: &String| {

@@ -55,8 +55,7 @@ async fn the_preview_names_folders_that_are_absent_or_do_not_fit() -> Result<()>
     assert!(!preview.contains("writes to them are slower"), "{preview}");
     ensure!(!preview.contains("`first`") && !preview.contains("`third`"), "{preview}");
     let in_cluster = with(preloading(&["first"]), "/alluxio/mode", json!("cluster"));
-    says(&both.previewed(&in_cluster).await?, &["visible at once"])?;
-    says(&both.previewed(&with(in_cluster, "/stack/templateVersion", json!("6"))).await?, &["up to a minute late"])
+    says(&both.previewed(&in_cluster).await?, &["visible at once"])
 }
 
 #[tokio::test]
@@ -66,7 +65,6 @@ async fn mistakes_are_refused_before_anything_changes() -> Result<()> {
     for (program, code) in [
         (preloading(&["sales", "sales2", "sales/orders"]), "1196"),
         (with(preloading(&["sales"]), "/alluxio/mode", json!("embedded")), "1179"),
-        (with(preloading(&["sales"]), "/stack/templateVersion", json!("4")), "1161"),
         (with(share, "/alluxio/mode", json!("cluster")), "1197"),
     ] {
         says(&format!("{:?}", both.apply(&program).await?), &[code])?;

@@ -17,10 +17,6 @@ fn prestodb() -> Json {
     with_engine(json!({ "distribution": "prestodb" }))
 }
 
-fn on_version(program: Json, version: &str) -> Json {
-    with(program, "/stack/templateVersion", json!(version))
-}
-
 fn refused(all: &[(u16, &str)]) -> Outcome {
     Outcome::Refused(all.iter().map(|(code, path)| (*code, (*path).to_owned())).collect())
 }
@@ -30,10 +26,7 @@ async fn a_release_gets_the_fastest_mode_that_gives_right_answers() -> Result<()
     let renamed = json!({ "distribution": "prestodb", "packageUri": "s3://analytics-data/engine.tar.gz" });
     for (program, mode, warns) in [
         (prestodb(), "tiered", false),
-        (on_version(prestodb(), "6"), "cluster", false),
-        (on_version(with(prestodb(), "/presto/release", json!("0.296")), "6"), "tiered", true),
         (with(prestodb(), "/presto/release", json!("0.298.1")), "tiered", true),
-        (on_version(with_engine(renamed.clone()), "6"), "cluster", true),
         (with(with_engine(renamed), "/alluxio/mode", json!("tiered")), "tiered", true),
     ] {
         let mut both = Both::instant().await?;
@@ -50,15 +43,13 @@ async fn a_release_gets_the_fastest_mode_that_gives_right_answers() -> Result<()
 #[tokio::test]
 async fn a_cluster_keeps_its_release_without_the_input() -> Result<()> {
     let named = |release: &str| with(prestodb(), "/presto/release", json!(release));
-    for (first, release, title) in [
-        (prestodb(), "0.296", "PrestoDB 0.296"),
-        (named("0.298.1"), "0.298.1", "PrestoDB 0.298"),
-        (on_version(prestodb(), "6"), "", "PrestoDB 0.287"),
-    ] {
+    for (first, release, title) in
+        [(prestodb(), "0.296", "PrestoDB 0.296"), (named("0.298.1"), "0.298.1", "PrestoDB 0.298")]
+    {
         let mut both = Both::instant().await?;
         both.apply(&first).await?;
         for workers in [4, 5] {
-            let next = with(on_version(prestodb(), "7"), "/ec2/workerCount", json!(workers));
+            let next = with(prestodb(), "/ec2/workerCount", json!(workers));
             let preview = both.previewed(&next).await?;
             ensure!(!preview.contains("restarts"), "{preview}");
             assert_eq!(both.apply(&next).await?, Outcome::Done(Action::Update));
@@ -69,16 +60,6 @@ async fn a_cluster_keeps_its_release_without_the_input() -> Result<()> {
         let next = with(prestodb(), "/catalogs", json!({ "bench": { "tpch": {} } }));
         says(&both.previewed(&next).await?, &[title])?;
     }
-    Ok(())
-}
-
-#[tokio::test]
-async fn the_kept_release_decides_what_is_supported() -> Result<()> {
-    let mut both = Both::instant().await?;
-    both.apply(&on_version(prestodb(), "6")).await?;
-    let tiered = with(on_version(prestodb(), "7"), "/alluxio/mode", json!("tiered"));
-    assert_eq!(both.apply(&tiered).await?, Outcome::failed("SB1180"));
-    assert_eq!(both.apply(&with(tiered, "/presto/release", json!("0.296"))).await?, Outcome::Done(Action::Update));
     Ok(())
 }
 
@@ -166,40 +147,11 @@ async fn inputs_that_select_different_engines_are_refused() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
-async fn only_older_templates_hide_tables_outside_the_root_mount() -> Result<()> {
-    for (file, version) in [("trino-server-435", "4"), ("presto-server-0.287", "4"), ("trino-server-435", "5")] {
-        let mut program = with_engine(json!({ "packageUri": format!("s3://analytics-data/{file}.tar.gz") }));
-        program["hiveMetastore"] = json!({ "type": "glue" });
-        let preview =
-            Both::instant().await?.previewed(&with(program, "/stack/templateVersion", json!(version))).await?;
-        assert_eq!(preview.contains("SB1069") && preview.contains("appear empty"), version == "4", "{preview}");
-    }
-    Ok(())
-}
-
 /// Returns a cluster on a release of PrestoDB, with AWS Glue as its metastore and one catalog.
 fn with_catalog(release: &str, catalog: &Json) -> Json {
     let presto = json!({ "distribution": "prestodb", "release": release, "packageSha256": "a".repeat(64) });
     let program = with(with_engine(presto), "/hiveMetastore", json!({ "type": "glue" }));
     with(program, "/catalogs", json!({ "lake": catalog }))
-}
-
-#[tokio::test]
-async fn wrong_results_of_delta_tables_are_reported_by_release() -> Result<()> {
-    let (typed, by_name) = (json!({ "delta": {} }), json!({ "connector": { "name": "delta" } }));
-    let mut both = Both::instant().await?;
-    for (release, catalog, expected) in [
-        ("0.288", &typed, [false, false]),
-        ("0.289", &typed, [true, true]),
-        ("0.297", &by_name, [true, true]),
-        ("0.298", &typed, [true, false]),
-    ] {
-        let preview = both.previewed(&on_version(with_catalog(release, catalog), "6")).await?;
-        let found = ["prestodb/presto#27435", "prestodb/presto#27483"].map(|issue| preview.contains(issue));
-        assert_eq!(found, expected, "{release}: {preview}");
-    }
-    Ok(())
 }
 
 #[tokio::test]
@@ -247,29 +199,19 @@ async fn the_preview_explains_the_cache_switch_of_prestodb() -> Result<()> {
 
 #[test]
 fn previews_name_the_risks_of_prestodb() -> Result<()> {
-    let old = Program::default()
+    let program = Program::default()
         .with("presto", json!({ "distribution": "prestodb", "release": "0.296", "packageSha256": "a".repeat(64) }))
         .with("ec2.haCoordinatorCount", 3)
-        .with("catalogs.lake.iceberg.metastore", "glue")
-        .with("stack.templateVersion", "5");
-    let program = old.with("stack.templateVersion", "6");
+        .with("catalogs.lake.iceberg.metastore", "glue");
     on_both(|client| {
-        client.preview(&program)?.success()?.lacks("SB1171")?;
         client.preview(&program.with("presto.release", "0.297"))?.shows("give each table one writer")?;
-        client.preview(&old)?.shows("give each table one writer")?;
-        client.apply(&old)?.success()?;
-        client
-            .preview(&program)?
-            .shows("Parquet files by name")?
-            .shows("now ignore buckets")?
-            .shows("pause writes during this update")?;
-        client.preview(&old.with("ec2.workerCount", 3))?.success()?.lacks("SB1171")?;
-        client.preview(&old.with("catalogs.bench.tpch", json!({})))?.shows("until all workers are replaced")?;
-        client.preview(&old.with("presto.release", "0.297"))?.refused("the SHA-256 of the old one")?;
-        let mapped = json!({ "metastore": "glue", "properties": { "hive.aws.security-mapping.type": "S3" } });
-        client.preview(&program.with("catalogs.sales.hive", mapped))?.shows("all catalogs bypass Alluxio")?;
-        client.preview(&program)?;
+        client.preview(&program)?.success()?.lacks("SB1171")?;
         client.apply(&program)?.success()?;
-        client.preview(&program.with("catalogs.bench.tpch", json!({})))?.success()?.lacks("SB1171").map(drop)
+        client.preview(&program.with("presto.release", "0.297"))?.refused("the SHA-256 of the old one")?;
+        let mapped = json!({ "metastore": "glue", "properties": { "hive.aws.security-mapping.type": "S3" } });
+        let one_client = program.with("hiveMetastore.type", "none").with("catalogs.sales.hive", mapped);
+        client.preview(&one_client)?.shows("all catalogs bypass Alluxio")?;
+        let more = client.preview(&program.with("catalogs.bench.tpch", json!({})))?;
+        more.success()?.shows("until all workers are replaced")?.lacks("SB1171").map(drop)
     })
 }

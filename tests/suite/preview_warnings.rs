@@ -93,27 +93,9 @@ async fn a_download_without_a_checksum_names_the_input_for_it() -> Result<()> {
     Ok(())
 }
 
-#[tokio::test]
-async fn older_template_warns_until_upgraded() -> Result<()> {
-    for version in ["1", "2", "3", "4"] {
-        let mut both = Both::instant().await?;
-        let program = with(named_cluster(), "/stack/templateVersion", json!(version));
-        both.apply(&program).await?;
-        for (pointer, value, times) in [
-            ("/ec2/workerCount", json!(3), 1),
-            ("/ec2/workerCount", json!(4), 1),
-            ("/stack/templateVersion", json!("7"), 0),
-        ] {
-            let output = both.previewed(&with(program.clone(), pointer, value)).await?;
-            assert_eq!(output.matches("that version 7 fixes").count(), times, "{output}");
-        }
-    }
-    Ok(())
-}
-
 /// The simulator enforces IAM's size limit, so a successful create shows that the preview does not underestimate.
 #[tokio::test]
-async fn inline_policies_that_iam_would_refuse_become_managed_ones_or_an_error() -> Result<()> {
+async fn inline_policies_that_iam_would_refuse_become_managed_ones() -> Result<()> {
     let buckets: Vec<String> = (0..10).map(|number| format!("b{number:061}")).collect();
     let of_length = |length: usize| {
         let databases: Vec<String> = (0..10).map(|number| format!("d{number:0length$}")).collect();
@@ -128,8 +110,6 @@ async fn inline_policies_that_iam_would_refuse_become_managed_ones_or_an_error()
             state.region(&place).buckets.extend(buckets.iter().map(|name| (name.clone(), Default::default())));
         });
     }
-    let older = with(of_length(63), "/stack/templateVersion", json!("4"));
-    says(&both.previewed(&older).await?, &["SB1174", "glue_databases"])?;
     assert_eq!(both.apply(&of_length(40)).await?, Outcome::Done(Action::Create));
     for length in 41..=63 {
         assert_eq!(both.apply(&of_length(length)).await?, Outcome::Done(Action::Update));
@@ -185,17 +165,16 @@ async fn long_drain_timeout_warns_on_coordinator_replacement() -> Result<()> {
     Ok(())
 }
 
-/// `answers.rs` has the versions whose nodes avoid some of them.
+/// `answers.rs` has those that guards avoid.
 #[tokio::test]
 async fn known_trino_bugs_are_reported_once() -> Result<()> {
     let of = |connector: &str, release: u32| {
         let program = with(named_cluster(), "/catalogs", json!({ "lake": { connector: { "metastore": "glue" } } }));
-        with(with(program, "/presto", json!({ "version": release })), "/stack/templateVersion", json!("6"))
+        with(program, "/presto", json!({ "version": release }))
     };
     let retrying = |program| with(program, "/presto/exchangeUri", json!("s3://analytics-data/exchange"));
     let mut both = Both::instant().await?;
-    says(&both.previewed(&of("delta", 476)).await?, &["SB1191", "#28885", "#29361"])?;
-    says(&both.previewed(&retrying(of("iceberg", 483))).await?, &["SB1191", "#31246", "484 or later"])?;
+    says(&both.previewed(&of("delta", 476)).await?, &["SB1191", "#28885"])?;
     for quiet in [of("iceberg", 483), retrying(of("hive", 483)), retrying(of("iceberg", 484))] {
         let output = both.previewed(&quiet).await?;
         ensure!(!output.contains("SB1191"), "{output}");
@@ -227,9 +206,10 @@ async fn a_bucket_of_another_region_is_refused_only_where_no_node_could_boot() -
     });
     ensure!(created.is_some(), "the other region has no bucket to copy");
     let far = with(named_cluster(), "/alluxio/s3RootMount", json!("s3://far-data/alluxio"));
+    says(&both.previewed(&far).await?, &["SB1100", "asset_bucket", "in another region"])?;
+    says(&both.previewed(&with(named_cluster(), "/stack/assetBucket", json!("far-data"))).await?, &["cannot upload"])?;
+    let far = with(far, "/stack/assetBucket", json!(seed::BUCKET));
     says(&both.previewed(&far).await?, &["SB1141", "slow and are charged"])?;
-    let old = with(far.clone(), "/stack/templateVersion", json!("4"));
-    says(&both.previewed(&old).await?, &["SB1141", "before version 5"])?;
     let config = both.config(&crate::parity::both::isolated(far));
     let told = both.terraform.try_plan(&config).await?.diagnostics;
     ensure!(told.iter().any(|told| told.is_error && told.text().contains("serves only its own region")), "{told:?}");
@@ -246,19 +226,6 @@ async fn hundreds_of_workers_get_advice_for_their_boot() -> Result<()> {
     ensure!(output.contains("SB1210") && !output.contains("throttles"), "{output}");
     ensure!(!both.previewed(&named_cluster()).await?.contains("SB1210"));
     Ok(())
-}
-
-#[tokio::test]
-async fn version_5_warns_of_a_current_image() -> Result<()> {
-    let mut both = Both::instant().await?;
-    let old = with(named_cluster(), "/stack/templateVersion", json!("5"));
-    both.apply(&old).await?;
-    let output = both.previewed(&with(old, "/ec2/workerCount", json!(4))).await?;
-    says(
-        &output,
-        &["fail every query", "its old database", "encryption", "number of coordinators", "Alluxio journal"],
-    )?;
-    says(&output, &["SB1173", "current image", "reset every connection", "use `7` to upgrade"])
 }
 
 #[test]

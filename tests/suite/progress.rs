@@ -70,6 +70,7 @@ fn events(simulator: &fake::World, stack: &str) -> Result<Vec<Event>> {
         }
     }
     all.reverse();
+    all.retain(|(_, status)| status != "REVIEW_IN_PROGRESS");
     let mut last = std::collections::BTreeMap::new();
     all.retain(|(id, status)| last.insert(id.clone(), status.clone()).as_ref() != Some(status));
     Ok(all)

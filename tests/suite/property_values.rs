@@ -205,7 +205,7 @@ fn each_line_that_stops_java_is_named() -> Result<()> {
 }
 
 #[test]
-fn java_options_fit_the_release_the_template_and_the_memory() -> Result<()> {
+fn java_options_fit_the_release_and_the_memory() -> Result<()> {
     let valid = "# -XX:-UseBiasedLocking\n-XX:+UseZGC \n-XX:+UnlockDiagnosticVMOptions\n-XX:+UseAESCTRIntrinsics\n\
                  -XX:MaxRAMPercentage=80.5\n-XX:OnOutOfMemoryError=kill -9 %p\n-Xlog:gc:file=/tmp/gc.log\n\
                  --add-opens\njava.base/java.io=ALL-UNNAMED\n-XX:StartFlightRecording:filename=/tmp/a.jfr\n";
@@ -217,8 +217,6 @@ fn java_options_fit_the_release_the_template_and_the_memory() -> Result<()> {
         ("-Xmx900G\n-Xms900G", Refused("the heap is larger than")),
     ];
     expect_file(&cluster(), "jvm.config", &rows)?;
-    let rows = [("-XX:+UseZGC", Refused("add the line -XX:-UseG1GC")), ("-Xss2M \n", Refused("no comment or space"))];
-    expect_file(&cluster().with("stack.templateVersion", "5"), "jvm.config", &rows)?;
     let rows = [("-XX:+PrintGCDateStamps", Refused("Java 11 does not start")), ("-XX:-UseBiasedLocking", Accepted)];
     expect_file(&prestodb(), "jvm.config", &rows)
 }

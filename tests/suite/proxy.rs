@@ -8,19 +8,6 @@ use starburst_tests::support::with;
 use crate::parity::both::{Both, named_cluster};
 use crate::preview_warnings::{says, with_folder};
 
-#[tokio::test]
-async fn query_handover_depends_on_the_old_version() -> Result<()> {
-    for (before, after, effect) in [("4", "4", "fail"), ("4", "5", "fail"), ("5", "5", "go to a standby")] {
-        let three = with(named_cluster(), "/ec2/haCoordinatorCount", json!(3));
-        let of = |version| with(three.clone(), "/stack/templateVersion", json!(version));
-        let mut both = Both::instant().await?;
-        both.apply(&of(before)).await?;
-        let next = with(of(after), "/ec2/coordinatorInstanceType", json!("r5.4xlarge"));
-        says(&both.previewed(&next).await?, &[&format!("30 min to finish while new ones {effect}")])?;
-    }
-    Ok(())
-}
-
 #[test]
 fn another_client_port_is_an_outage_despite_a_standby() -> Result<()> {
     let plain = Program::default().with("ec2.haCoordinatorCount", 3).with("presto.dns.name", "a.corp.example");
@@ -61,11 +48,7 @@ async fn a_folder_that_bypasses_the_proxy_is_named_whenever_coordinators_are_rep
 }
 
 #[tokio::test]
-async fn proxy_ports_are_reserved_from_version_5() -> Result<()> {
-    for version in ["4", "5"] {
-        let program = with(named_cluster(), "/stack/templateVersion", json!(version));
-        let preview = Both::instant().await?.previewed(&with(program, "/presto/httpPort", json!(39_993))).await?;
-        assert_eq!(preview.contains("port 39993 is used by another service"), version == "5", "{preview}");
-    }
-    Ok(())
+async fn the_proxys_ports_are_reserved() -> Result<()> {
+    let program = with(named_cluster(), "/presto/httpPort", json!(39_993));
+    says(&Both::instant().await?.previewed(&program).await?, &["port 39993 is used by another service"])
 }

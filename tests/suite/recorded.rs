@@ -21,7 +21,7 @@ fn answer(recorded: &Json) -> Result<ApiError> {
 }
 
 /// Returns the program for an operation named in the facts file.
-fn program(operation: &str, workers: u32) -> Json {
+fn program(operation: &str, call: &str, workers: u32) -> Json {
     let mut program = three_workers();
     program["ec2"]["workerCount"] = json!(workers);
     match operation {
@@ -34,6 +34,10 @@ fn program(operation: &str, workers: u32) -> Json {
         "refresh" => program["superset"] = json!({ "enabled": true }),
         _ => {}
     }
+    // Only a small custom template is sent in the request.
+    if matches!(call, "CreateStack" | "UpdateStack") {
+        program["stack"]["template"]["body"] = serde_json::from_str(crate::parity::rows::BODY).expect("JSON");
+    }
     program
 }
 
@@ -43,12 +47,12 @@ async fn ends(operation: &str, call: &str, answer: ApiError) -> Result<String> {
     let prime = || bench.simulator.fault("", call, 0, 1, Effect::Error(answer.clone()));
     if operation == "create" {
         prime();
-        return Ok(of(
+        return Ok(recording(
             &bench,
-            bench.create(&program(operation, 3)).await?.map(drop).map_err(|apply_failure| apply_failure.text),
+            bench.create(&program(operation, call, 3)).await?.map(drop).map_err(|apply_failure| apply_failure.text),
         ));
     }
-    let mut stored = created(&bench, &program(operation, 3)).await?;
+    let mut stored = created(&bench, &program(operation, call, 3)).await?;
     if let Some((_, status)) = operation.split_once(" after ") {
         stored = left_in(&bench, stored, status).await?;
     }
@@ -60,15 +64,15 @@ async fn ends(operation: &str, call: &str, answer: ApiError) -> Result<String> {
             Err(error) => Err(error.to_string()),
         },
         Some("delete") => bench.delete(&stored).await.map_err(|status| status.message().to_owned()),
-        Some("update") => update(&bench, &stored, &program(operation, 5)).await?,
+        Some("update") => update(&bench, &stored, &program(operation, call, 5)).await?,
         _ => bail!("{operation} is no operation"),
     };
-    Ok(of(&bench, ended))
+    Ok(recording(&bench, ended))
 }
 
 /// Lets an update fail so that the stack is left in this status.
 async fn left_in(bench: &Bench, stored: Stored, status: &str) -> Result<Stored> {
-    let mut other = program("", 3);
+    let mut other = program("", "", 3);
     other["ec2"]["workerInstanceType"] = json!("r5.4xlarge");
     bench.simulator.fail_resource("Workers", Phase::Update, "It was told to fail.", 1);
     if status == "UPDATE_FAILED" {
@@ -92,7 +96,7 @@ async fn update(bench: &Bench, stored: &Stored, program: &Json) -> Result<Result
     Ok(bench.update_with(stored, &inputs, false).await?.map(drop).map_err(|apply_failure| apply_failure.text))
 }
 
-fn of(bench: &Bench, ended: Result<(), String>) -> String {
+fn recording(bench: &Bench, ended: Result<(), String>) -> String {
     let met = bench.simulator.with(|state| state.faults.calls.iter().all(|fault| fault.times == 0));
     match ended {
         _ if !met => "without the call".to_owned(),
@@ -112,9 +116,14 @@ async fn the_plugin_acts_on_each_answer_that_was_recorded() -> Result<()> {
             let text = |at: &str| fact["plugin"][at].as_str().unwrap_or_default().to_owned();
             let (operation, wanted) = (text("meets it in"), text("ends"));
             let call = fact["plugin"]["at"].as_str().or(fact["call"].as_str()).unwrap_or_default();
-            let ended = ends(&operation, call, answer(&fact["recorded"])?).await;
-            let ended = ended.with_context(|| format!("{}: {operation}", fact["id"]))?;
-            let wrong = (ended != wanted).then(|| format!("{} in {operation}: {ended}, not {wanted}", fact["id"]));
+            let is_request = matches!(call, "CreateStack" | "UpdateStack");
+            let mut wrong = None;
+            for call in [call].into_iter().chain(is_request.then_some("CreateChangeSet")) {
+                let ended = ends(&operation, call, answer(&fact["recorded"])?).await;
+                let ended = ended.with_context(|| format!("{}: {operation}", fact["id"]))?;
+                let told = format!("{} at {call} in {operation}: {ended}, not {wanted}", fact["id"]);
+                wrong = wrong.or((ended != wanted).then_some(told));
+            }
             anyhow::Ok(wrong)
         });
     }

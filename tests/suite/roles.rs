@@ -55,14 +55,12 @@ async fn a_catalog_gets_its_role_and_glue_of_its_region_without_a_new_node() -> 
 #[tokio::test]
 async fn unusable_catalog_role_or_region_is_reported() -> Result<()> {
     let mut both = Both::instant().await?;
-    let older = |program| with(program, "/stack/templateVersion", json!("3"));
-    for (name, value, denied, unreachable) in [
-        ("hive.metastore.glue.iam-role", READERS, "may not assume", "AWS STS"),
-        ("s3.iam-role", READERS, "may not assume", "AWS STS"),
-        ("hive.metastore.glue.region", "eu-west-3", "only in the region", "AWS Glue in eu-west-3"),
+    for (name, value, unreachable) in [
+        ("hive.metastore.glue.iam-role", READERS, "AWS STS"),
+        ("s3.iam-role", READERS, "AWS STS"),
+        ("hive.metastore.glue.region", "eu-west-3", "AWS Glue in eu-west-3"),
     ] {
         let program = lake(&json!({ name: value }));
-        says(&both.previewed(&older(program.clone())).await?, &["SB1178", denied, "template_version"])?;
         says(&both.previewed(&isolated(program)).await?, &["SB1178", unreachable])?;
     }
     let pattern = lake(&json!({ "s3.iam-role": "arn:aws:iam::210987654321:role/*" }));
@@ -71,26 +69,23 @@ async fn unusable_catalog_role_or_region_is_reported() -> Result<()> {
     let own_profile = with(lake(&json!({ "s3.iam-role": READERS })), "/ec2/instanceProfile", json!("analytics"));
     let own_keys = lake(&json!({ "s3.iam-role": READERS, "s3.aws-access-key": "${ENV:KEY}" }));
     for quiet in [lake(&json!({ "hive.metastore.glue.region": REGION })), own_profile, own_keys] {
-        let output = both.previewed(&older(quiet)).await?;
+        let output = both.previewed(&quiet).await?;
         ensure!(!output.contains("SB1178"), "{output}");
     }
     Ok(())
 }
 
 #[tokio::test]
-async fn both_roles_are_outputs_from_version_6() -> Result<()> {
+async fn both_roles_are_outputs() -> Result<()> {
     let mut both = Both::instant().await?;
     let roles = |both: &Both| {
         anyhow::Ok(["coordinator_role_arn", "worker_role_arn"].map(|name| both.state().unwrap()[name].clone()))
     };
-    both.apply(&with(named_cluster(), "/stack/templateVersion", json!("5"))).await?;
-    assert_eq!(roles(&both)?, [Json::Null, Json::Null]);
-    let upgraded = with(named_cluster(), "/stack/templateVersion", json!("6"));
-    both.apply(&upgraded).await?;
+    both.apply(&named_cluster()).await?;
     let [coordinators, workers] = roles(&both)?.map(|arn| arn.to_string());
     ensure!(coordinators.contains(":role/") && coordinators.contains("-Role-"), "{coordinators}");
     ensure!(workers.contains("-WorkerRole-"), "{workers}");
-    both.apply(&with(upgraded, "/ec2/instanceProfile", json!("analytics-nodes"))).await?;
+    both.apply(&with(named_cluster(), "/ec2/instanceProfile", json!("analytics-nodes"))).await?;
     assert_eq!(roles(&both)?, [Json::Null, Json::Null]);
     Ok(())
 }

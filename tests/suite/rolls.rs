@@ -292,7 +292,7 @@ async fn resumed_roll_restores_an_external_size() -> Result<()> {
     ensure!(roll.sizes()?.0 > 5, "CloudFormation has not raised the size yet");
     roll.update(&after).await?;
     let calls = roll.started.simulator.calls();
-    ensure!(calls.iter().all(|call| call.action != "UpdateStack"), "another update was asked for");
+    ensure!(calls.iter().all(|call| call.action != "ExecuteChangeSet"), "another update was asked for");
     assert_eq!(roll.sizes()?, (2, 5, 20), "smallest, desired and largest size as operators set them");
     Ok(())
 }

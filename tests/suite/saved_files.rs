@@ -141,12 +141,11 @@ fn the_preview_names_who_leaves_a_group_file() -> Result<()> {
 }
 
 #[test]
-fn comments_in_checks_need_template_6() -> Result<()> {
+fn a_check_may_have_comments() -> Result<()> {
     let program = Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");
     let commented = program.with("presto.checks", json!(["-- All are there\nSELECT 1;\n"]));
     on_both(|client| {
         client.preview(&commented)?.success()?;
-        client.preview(&commented.with("stack.templateVersion", "5"))?.refused("this needs version 6")?;
         client
             .preview(&program.with("presto.checks", json!(["SELECT 1;\nSELECT 2"])))?
             .refused("semicolon in line 1")

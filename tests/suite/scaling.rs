@@ -127,7 +127,7 @@ impl Hour {
 /// Returns the number of active workers, and whether splits outnumber their threads.
 fn served(simulator: &World, stack: &str) -> (usize, bool) {
     simulator.with(|w| {
-        let cluster = nodes::of(w, stack);
+        let cluster = nodes::of_stack(w, stack);
         let all = cluster.workers();
         let found: Vec<_> = all.iter().filter_map(|id| cluster.nodes.get(id)).collect();
         let splits: usize = found.iter().map(|node| node.at_work + node.waiting.len()).sum();
@@ -144,7 +144,9 @@ fn reclaim(simulator: &World) -> Result<bool> {
 
 fn hour(bench: &Bench, stack: &str, seed: u64) -> Result<Hour> {
     let simulator = &bench.simulator;
-    simulator.with(|w| nodes::of(w, stack).seed(seed));
+    simulator.with(|w| nodes::of_stack(w, stack).seed(seed));
+    // Ties between workers follow their IDs, which must not depend on how many the create has used.
+    simulator.with(|w| w.ids = fake_aws::ids::Ids::new(1_000 + seed));
     // Alarms read whole minutes. Without this, all hours would start at the second at which the create happened to end.
     let minute = (simulator.now().0 / 60_000 + 1) * 60_000;
     simulator.advance_to(Timestamp(minute + i64::try_from((seed - 1) * 60_000 / HOURS)?));
@@ -233,7 +235,7 @@ async fn scaling_follows_load_without_failed_queries() -> Result<()> {
         ensure!(hour.longest_wait <= 120, "a query waits for {} s", hour.longest_wait);
     }
     let share = |hours: &[Hour]| spread(hours, Hour::share)[1];
-    ensure!(share(&on_demand) <= 0.6, "{:.1} % of the worker-hours", 100.0 * share(&on_demand));
+    ensure!(share(&on_demand) <= 0.6, "{:.2} % of the worker-hours", 100.0 * share(&on_demand));
     // An interrupted worker is counted along with its replacement until it terminates.
     ensure!(share(&spot) < share(&cpu), "{:.0} % of the worker-hours with Spot Instances", 100.0 * share(&spot));
     // The load reverses once. A second reversal means that the group grew again after shrinking.

@@ -7,6 +7,7 @@ use std::ops::Range;
 
 use anyhow::{Context, Result, bail, ensure};
 use starburst_tests::support::deployment::{Program, Tool};
+use starburst_tests::support::released::{self, Scenario, VERSIONS};
 
 use self::events::Event;
 use self::generator::Generator;
@@ -50,7 +51,13 @@ fn run(tool: Tool, seed: usize, history: &mut Vec<String>) -> Result<()> {
     furnish(&deployment.simulator());
     events::host_copy(&deployment.simulator());
     let mut generator = Generator::new(seed, tool)?;
+    // Every other sequence starts with a cluster of a released plugin.
     let mut program = Program::default();
+    if seed % 2 == 1 {
+        let (version, _) = VERSIONS[seed / 2 % VERSIONS.len()];
+        program = released::replay(deployment.as_mut(), version, Scenario::Plain)?.with("stack.templateVersion", ());
+        history.push(format!("a recorded cluster of version {version}"));
+    }
     for _ in 0..ATTEMPTS {
         let mut next = generator.change(&program, history.len())?;
         let event = if history.is_empty() { None } else { Event::draw(&mut generator, &program, &mut next) };

@@ -47,7 +47,6 @@ fn each_volume_turns_off_and_on_with_its_snapshot() -> Result<()> {
             client.apply(&program.with(input, id.as_str()))?.success()?;
             assert_eq!(outside.source_of(volume)?, *id);
         }
-        client.apply(&program.with("stack.templateVersion", "5"))?.refused("version 5 cannot keep")?;
         client.apply(&Program::default())?.success()?;
         client.apply(&program)?.success()?;
         assert_eq!(outside.source_of("SupersetVolume")?, Json::Null);
@@ -73,9 +72,6 @@ fn an_unusable_snapshot_stops_a_replacement() -> Result<()> {
         }
         let usable = snapshot(outside, &json!({}))?;
         client.apply(&moved.with(SUPERSET, "snap-0123456789abcdef0"))?.refused("does not exist in us-east-1")?;
-        client
-            .apply(&moved.with(SUPERSET, usable.as_str()).with("stack.templateVersion", "5"))?
-            .refused("needs version 6")?;
         client.apply(&with_superset().with(SUPERSET, usable))?.refused("SB1216")?;
         ensure!(Inventory::of(outside.simulator) == before);
         Ok(())

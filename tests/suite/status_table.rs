@@ -108,10 +108,10 @@ fn is_as_decided(decision: Decision, seen: &Observation) -> Result<()> {
         Ok(())
     };
     match decision {
-        Decision::Create => begins(&["CreateStack"]),
-        Decision::DeleteThenCreate => begins(&["DeleteStack", "CreateStack"]),
+        Decision::Create => begins(&["CreateChangeSet", "ExecuteChangeSet"]),
+        Decision::DeleteThenCreate => begins(&["DeleteStack", "CreateChangeSet", "ExecuteChangeSet"]),
         Decision::NameTaken => none("SB3002"),
-        Decision::Update => begins(&["UpdateStack"]),
+        Decision::Update => begins(&["DeleteChangeSet", "CreateChangeSet", "ExecuteChangeSet"]),
         Decision::RollBackThenUpdate => begins(&["RollbackStack"]),
         Decision::UpdateIfKeeping => none("SB4004"),
         Decision::ContinueThenUpdate => begins(&["ContinueUpdateRollback"]),

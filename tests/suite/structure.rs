@@ -5,15 +5,10 @@ use real_clients::place;
 use regex::Regex;
 
 /// A module may use only those before it.
-const ORDER: [&str; 19] = [
-    "interruption",
-    "mirror",
-    "node_times",
+const ORDER: [&str; 14] = [
     "inputs",
     "api",
-    "account",
-    "outputs",
-    "stack_groups",
+    "live",
     "workers",
     "validate",
     "custom_template",

@@ -43,14 +43,14 @@ async fn killed_create_is_adopted_only_once() -> Result<()> {
         [named_cluster(), with(named_cluster(), "/stack/policyBody", json!(POLICY)), with(named_cluster(), "/s3", keys)]
     {
         let mut both = Both::new().await?;
-        killed_after(&mut both.pulumi, "CreateStack", &program).await?;
+        killed_after(&mut both.pulumi, "ExecuteChangeSet", &program).await?;
         let ([_, simulator], config) = (both.simulators(), both.config(&program));
-        kill(&simulator, "CreateStack", async { both.terraform.apply(&config).await.map(drop) }).await?;
+        kill(&simulator, "ExecuteChangeSet", async { both.terraform.apply(&config).await.map(drop) }).await?;
         both.terraform.restart().await?;
         assert_eq!(simulator.stack_status(REGION, STACK).as_deref(), Some("CREATE_COMPLETE"));
         ensure!(both.previewed(&program).await?.contains("takes the stack over"), "the plan says so");
         assert_eq!(both.apply(&program).await?, Outcome::Done(Action::Create));
-        ensure!(!both.changes().contains(&"CreateStack".to_owned()), "{:?}", both.changes());
+        ensure!(!both.changes().contains(&"ExecuteChangeSet".to_owned()), "{:?}", both.changes());
         if let Some(written) = program["stack"].get("policyBody") {
             let live = simulator.call("cloudformation", "GetStackPolicy", json!({ "StackName": STACK }));
             assert_eq!(live.map_err(|error| anyhow!("{error}"))?["StackPolicyBody"], *written);
@@ -66,7 +66,7 @@ async fn killed_create_is_adopted_only_once() -> Result<()> {
 #[tokio::test]
 async fn takeover_needs_the_same_inputs_but_not_image() -> Result<()> {
     let mut bench = Bench::new().await?;
-    killed_after(&mut bench, "CreateStack", &named_cluster()).await?;
+    killed_after(&mut bench, "ExecuteChangeSet", &named_cluster()).await?;
     is_refused(&bench, &with(named_cluster(), "/ec2/workerCount", json!(4))).await?;
     ensure!(bench.simulator.remove_ec2(REGION, "image", seed::IMAGE_X86), "another image is the newest now");
     assert_eq!(created(&bench, &named_cluster()).await?.outputs["imageIds"]["worker"], seed::IMAGE_X86);
@@ -84,7 +84,7 @@ async fn a_caller_who_cannot_confirm_takes_nothing_over() -> Result<()> {
 #[tokio::test]
 async fn a_forced_replacement_does_not_delete_the_stack_that_it_took_over() -> Result<()> {
     let mut bench = Bench::new().await?;
-    killed_after(&mut bench, "CreateStack", &named_cluster()).await?;
+    killed_after(&mut bench, "ExecuteChangeSet", &named_cluster()).await?;
     let imported = bench.import(STACK).await?.context("the cluster")?;
     let claimed = created(&bench, &named_cluster()).await?;
     bench.delete_in_run(&imported).await?;
@@ -97,7 +97,7 @@ async fn a_forced_replacement_does_not_delete_the_stack_that_it_took_over() -> R
 #[tokio::test]
 async fn another_state_cannot_take_over() -> Result<()> {
     let mut bench = Bench::new().await?;
-    killed_after(&mut bench, "CreateStack", &named_cluster()).await?;
+    killed_after(&mut bench, "ExecuteChangeSet", &named_cluster()).await?;
     // Only a simulator without pending timers can be copied.
     bench.simulator.advance_to(bench.simulator.now().plus_ms(24 * 3600 * 1000));
     let mut started = model_world::start_from(&bench.simulator).await?;

@@ -101,8 +101,7 @@ async fn a_catalog_has_any_name_that_trino_takes() -> Result<()> {
     let all = with(of(&["my-lake", "2024_sales", "order", "hive"]), "/hiveMetastore", json!({ "type": "none" }));
     let mut both = made(&all).await?;
     assert_eq!(both.apply(&of(&["system"])).await?, refused(1073, "catalogs.system"));
-    let older = with(of(&["my-lake"]), "/stack/templateVersion", json!("3"));
-    crate::preview_warnings::says(&Both::instant().await?.previewed(&older).await?, &["needs version 4"])
+    Ok(())
 }
 
 #[tokio::test]

@@ -197,9 +197,13 @@ impl Outside<'_> {
 
     /// Downloads the stack's template, edits it, and updates the stack.
     pub fn edit_template(&self, edit: impl FnOnce(&str) -> String) -> Result<()> {
+        let url = self.simulator.host_template(super::pulumi::REGION, &edit(&self.template()?));
+        self.stack(&[], json!({ "UsePreviousTemplate": false, "TemplateURL": url }))
+    }
+
+    pub fn template(&self) -> Result<String> {
         let found = self.call("cloudformation", "GetTemplate", json!({ "StackName": self.stack_name() }))?;
-        let body = edit(found["TemplateBody"].as_str().context("no template")?);
-        self.stack(&[], json!({ "UsePreviousTemplate": false, "TemplateBody": body }))
+        Ok(found["TemplateBody"].as_str().context("no template")?.to_owned())
     }
 
     pub fn tag(&self, key: &str, value: &str) -> Result<()> {

@@ -17,6 +17,8 @@ use starburst_provider::pulumi::wire;
 use starburst_provider::pulumi::wire::resource_provider_server::ResourceProvider;
 use tonic::{Code, Request, Status};
 
+use super::deployment::Tool;
+use super::released::{self, Scenario};
 use crate::support::model_world::{self, Started};
 
 /// URN of the cluster in these tests.
@@ -47,6 +49,29 @@ pub struct Stored {
     /// Checked inputs.
     pub inputs: Json,
     pub outputs: Json,
+}
+
+impl Stored {
+    /// Reads the cluster from what `pulumi stack export --show-secrets` prints.
+    pub fn from_export(state: &Json) -> Result<Self> {
+        let mut resources = state["deployment"]["resources"].as_array().into_iter().flatten();
+        let cluster = resources.find(|one| one["type"] == TYPE).context("no cluster")?;
+        let id = cluster["id"].as_str().context("no ID")?.to_owned();
+        Ok(Self { id, inputs: as_sent(&cluster["inputs"]), outputs: as_sent(&cluster["outputs"]) })
+    }
+}
+
+/// An exported secret has its value as JSON text, and the engine sends the value itself.
+fn as_sent(exported: &Json) -> Json {
+    let member = |(name, value): (&String, &Json)| match value.as_str().filter(|_| name == "plaintext") {
+        Some(text) => ("value".to_owned(), serde_json::from_str(text).unwrap_or_default()),
+        None => (name.clone(), as_sent(value)),
+    };
+    match exported {
+        Json::Object(members) => members.iter().map(member).collect(),
+        Json::Array(items) => items.iter().map(as_sent).collect(),
+        other => other.clone(),
+    }
 }
 
 /// A failed create or update.
@@ -112,6 +137,12 @@ impl Bench {
     pub async fn configure(&self) -> std::result::Result<(), Status> {
         let configure = wire::ConfigureRequest { args: Some(to_struct(&self.args)), ..Default::default() };
         self.provider.configure(Request::new(configure)).await.map(drop)
+    }
+
+    /// Creates a recorded cluster of a released plugin, and returns it with its program.
+    pub fn replay(&self, version: u32, scenario: Scenario) -> Result<(Stored, Json)> {
+        let (state, program) = released::replay_on(&self.simulator, Tool::PulumiBench, version, scenario)?;
+        Ok((Stored::from_export(&state)?, program.inputs))
     }
 
     /// The provider itself, for calls that have no helper here.

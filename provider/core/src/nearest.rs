@@ -1,5 +1,7 @@
 //! Fuzzy matching for "did you mean" suggestions.
 
+use strsim::osa_distance;
+
 /// The search takes time in proportion to the length, and no name is longer.
 const MAX_BYTES: usize = 255;
 
@@ -13,7 +15,7 @@ pub fn nearest<'a>(written: &str, candidates: impl IntoIterator<Item = &'a str>)
     let max_distance = plain.chars().count().max(3) / 3;
     candidates
         .into_iter()
-        .map(|candidate| (distance(&plain, &normalized(candidate)), candidate))
+        .map(|candidate| (osa_distance(&plain, &normalized(candidate)), candidate))
         .filter(|(steps, _)| *steps <= max_distance)
         .min_by_key(|(steps, _)| *steps)
         .map(|(_, candidate)| candidate)
@@ -22,35 +24,12 @@ pub fn nearest<'a>(written: &str, candidates: impl IntoIterator<Item = &'a str>)
 /// Returns whether two strings differ by at most one typo.
 #[must_use]
 pub fn is_one_typo(written: &str, candidate: &str) -> bool {
-    distance(&normalized(written), &normalized(candidate)) <= 1
+    osa_distance(&normalized(written), &normalized(candidate)) <= 1
 }
 
 /// Lowercases and strips separators, so that the naming style does not affect the distance.
 fn normalized(text: &str) -> String {
     text.chars().filter(|c| !matches!(c, '_' | '-' | ' ')).flat_map(char::to_lowercase).collect()
-}
-
-/// Edit distance, counting insertions, deletions, substitutions and swaps of adjacent characters.
-fn distance(a: &str, b: &str) -> usize {
-    let (a, b): (Vec<char>, Vec<char>) = (a.chars().collect(), b.chars().collect());
-    let mut before_last: Vec<usize> = Vec::new();
-    let mut last: Vec<usize> = (0..=b.len()).collect();
-    for (row, left) in a.iter().enumerate() {
-        let mut next = vec![row + 1];
-        for (column, right) in b.iter().enumerate() {
-            let get = |line: &[usize], at: usize| line.get(at).copied().unwrap_or(usize::MAX / 2);
-            let mut steps = (get(&last, column) + usize::from(left != right))
-                .min(get(&last, column + 1) + 1)
-                .min(get(&next, column) + 1);
-            let swapped = row > 0 && column > 0 && a.get(row - 1) == Some(right) && b.get(column - 1) == Some(left);
-            if swapped {
-                steps = steps.min(get(&before_last, column - 1) + 1);
-            }
-            next.push(steps);
-        }
-        before_last = std::mem::replace(&mut last, next);
-    }
-    last.last().copied().unwrap_or(usize::MAX)
 }
 
 #[cfg(test)]

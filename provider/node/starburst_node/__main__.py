@@ -7,7 +7,6 @@ import sys
 from starburst_node import catalog_files, paths, settings
 from starburst_node.boot import run as boot
 from starburst_node.node import Node
-from starburst_node.relay import server as relay
 from starburst_node.system import files, log, waiting
 from starburst_node.system.aws import Aws
 from starburst_node.system.metadata import Metadata
@@ -28,7 +27,10 @@ def main() -> int:
         sys.stdout.write(status.describe(paths.RUN))
         return 0
     if command == "relay":
-        return relay.run()
+        # It needs PyJWT, which the boot installs.
+        from starburst_node.relay import server
+
+        return server.run()
     if command == "catalogs":
         catalog_files.serve(paths.HOME)
         return 0

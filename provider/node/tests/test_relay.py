@@ -7,11 +7,14 @@ import json
 import subprocess
 import threading
 import time
+import unittest
 from contextlib import closing
 from dataclasses import asdict, replace
 from http.client import HTTPConnection
 from typing import Any
 from urllib.parse import parse_qs
+
+from jwt.algorithms import has_crypto
 
 from starburst_node.decide.query_log import State, decide
 from starburst_node.relay import records
@@ -195,6 +198,7 @@ class Tokens(WithRelay):
         others = [{"aud": "wiki"}, {"aud": "account", "azp": "wiki"}, {}]
         self.assertEqual(self.accepted(*(self.jwt(**claims) for claims in own + others)), [True] * 4 + [False] * 3)
 
+    @unittest.skipUnless(has_crypto, "conda-forge has no cryptography for this Python")
     def test_jwt_signature_is_checked_without_userinfo(self) -> None:
         self.configure(oidc_userinfo=False)
         for name in ("R", "E"):
@@ -205,6 +209,7 @@ class Tokens(WithRelay):
         tokens = [self.jwt(key, algorithm, aud="trino") for key, algorithm in good + bad]
         self.assertEqual(self.accepted(*tokens), [True] * 3 + [False] * 4)
 
+    @unittest.skipUnless(has_crypto, "conda-forge has no cryptography for this Python")
     def test_without_userinfo_the_claims_of_a_jwt_are_checked(self) -> None:
         self.configure(oidc_userinfo=False)
         self.add_key("R")

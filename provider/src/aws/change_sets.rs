@@ -5,7 +5,7 @@ use aws_sdk_cloudformation::operation::create_change_set::builders::CreateChange
 use aws_sdk_cloudformation::types::{self, ChangeSetType, DeploymentMode, EventFilter, Parameter, Tag};
 use starburst_core::ports::{
     CallErrorKind, CallResult, ChangeDetail, ChangeSetPage, ChangeSetSummary, ChangeSets, NotReverted, OnFailure,
-    RequestText, ResourceChange, Stack, StackRequest, TemplateSource, ValidationFinding,
+    ResourceChange, Stack, StackRequest, TemplateSource, ValidationFinding,
 };
 
 use super::cloudformation::CloudFormationClient;
@@ -36,7 +36,7 @@ impl CloudFormationClient {
         wire::register_secrets(request, self.failures.redactor());
         let call = self.client.create_change_set().stack_name(stack_id).change_set_name(name);
         let call = match &request.template {
-            TemplateSource::Body(body) | TemplateSource::Text(RequestText { body, .. }) => call.template_body(body),
+            TemplateSource::Body(body) => call.template_body(body),
             TemplateSource::Url(url) | TemplateSource::Hosted { url, .. } => call.template_url(url),
             TemplateSource::Previous => call.use_previous_template(true),
         };

@@ -87,8 +87,6 @@ pub async fn clients(config: &AwsConfig) -> Result<Aws, String> {
     let region = credentials::region(config).await.ok_or_else(|| NO_REGION.to_owned())?;
     let (sdk, expiry) = expiry::tracked(sdk_config(config, region.clone()).await?);
     let endpoint = |service: &str| config.endpoints.get(service).cloned();
-    // Custom endpoints cannot take the bucket as part of the host name.
-    let path_style = endpoint("s3").or_else(|| sdk.endpoint_url().map(str::to_owned)).is_some();
     let identity = StsClient::new(&sdk, endpoint("sts"), region.clone(), expiry, redactor.clone());
     Ok(Aws {
         lookups: LookupClients::new(&sdk, config, redactor.clone()),
@@ -98,7 +96,7 @@ pub async fn clients(config: &AwsConfig) -> Result<Aws, String> {
         auto_scaling: AutoScalingClient::new(&sdk, endpoint("autoscaling"), redactor.clone()),
         compute: Ec2Client::new(&sdk, endpoint("ec2"), redactor.clone()),
         identity,
-        objects: S3Client::new(&sdk, endpoint("s3"), path_style, redactor.clone()),
+        objects: S3Client::new(&sdk, endpoint("s3"), redactor.clone()),
         secrets: SecretsClient::new(&sdk, endpoint("secretsmanager"), redactor.clone()),
         redactor,
     })
@@ -131,7 +129,7 @@ async fn sdk_config(config: &AwsConfig, region: String) -> Result<SdkConfig, Str
     if let Ok(name) = AppName::new(concat!("starburst-provider-", env!("CARGO_PKG_VERSION"))) {
         loader = loader.app_name(name);
     }
-    if let Some(files) = credentials::files(config) {
+    if let Some(files) = super::profile::shared_files(config) {
         loader = loader.profile_files(files);
     }
     if let Some(profile) = &config.profile {

@@ -6,8 +6,8 @@ use aws_sdk_cloudformation::Client;
 use aws_sdk_cloudformation::primitives::DateTime;
 use aws_sdk_cloudformation::types::{self, TemplateStage};
 use starburst_core::ports::{
-    CallError, CallErrorKind, CallResult, CloudFormation, DeleteRequest, DriftDetection, EventPage, RequestText,
-    ResourceDrift, Stack, StackEvent, StackRequest, StackResource, SummaryOf, TemplateSource, TemplateSummary, Updated,
+    CallError, CallErrorKind, CallResult, CloudFormation, DeleteRequest, DriftDetection, EventPage, ResourceDrift,
+    Stack, StackEvent, StackRequest, StackResource, SummaryOf, TemplateSource, TemplateSummary, Updated,
 };
 use starburst_core::time::Timestamp;
 
@@ -149,7 +149,7 @@ impl CloudFormation for CloudFormationClient {
         wire::register_secrets(request, self.failures.redactor());
         let call = self.client.create_stack().stack_name(name);
         let call = match &request.template {
-            TemplateSource::Body(body) | TemplateSource::Text(RequestText { body, .. }) => call.template_body(body),
+            TemplateSource::Body(body) => call.template_body(body),
             TemplateSource::Url(url) | TemplateSource::Hosted { url, .. } => call.template_url(url),
             TemplateSource::Previous => call,
         };
@@ -178,7 +178,7 @@ impl CloudFormation for CloudFormationClient {
         wire::register_secrets(request, self.failures.redactor());
         let call = self.client.update_stack().stack_name(stack_id);
         let call = match &request.template {
-            TemplateSource::Body(body) | TemplateSource::Text(RequestText { body, .. }) => call.template_body(body),
+            TemplateSource::Body(body) => call.template_body(body),
             TemplateSource::Url(url) | TemplateSource::Hosted { url, .. } => call.template_url(url),
             TemplateSource::Previous => call.use_previous_template(true),
         };

@@ -23,7 +23,7 @@ use aws_smithy_runtime_api::client::http::SharedHttpClient;
 use starburst_core::ports::NO_CREDENTIALS;
 
 use super::config::{AssumeRole, AwsConfig};
-use super::profile::{Profiles, RoleSource};
+use super::profile::{Profiles, RoleSource, shared_files};
 
 /// Environment variables for the region, in order of precedence.
 const REGION_VARIABLES: [&str; 2] = ["AWS_REGION", "AWS_DEFAULT_REGION"];
@@ -34,9 +34,6 @@ const METADATA: Duration = Duration::from_secs(3);
 
 /// The sources of the default chain, for the error message.
 const SOURCES: &str = "the environment, the shared files, an identity token, the container's or the instance's role";
-
-#[expect(deprecated, reason = "the only type that the SDK's own loader takes for other files")]
-type Files = aws_config::profile::profile_file::ProfileFiles;
 
 /// Client settings for credential sources that make their own calls, such as to STS.
 pub struct Base {
@@ -60,37 +57,13 @@ pub async fn region(config: &AwsConfig) -> Option<String> {
         return Some(region);
     }
     let mut profile = ProfileFileRegionProvider::builder();
-    if let Some(files) = files(config) {
+    if let Some(files) = shared_files(config) {
         profile = profile.profile_files(files);
     }
     if let Some(name) = &config.profile {
         profile = profile.profile_name(name);
     }
     profile.build().region().await.map(|region| region.to_string())
-}
-
-/// Returns the configured shared files, or `None` for the defaults. If only configuration files or only credentials
-/// files are set, the other kind keeps its default.
-#[expect(deprecated, reason = "see Files")]
-pub fn files(config: &AwsConfig) -> Option<Files> {
-    use aws_config::profile::profile_file::ProfileFileKind as Kind;
-    if config.shared_config_files.is_empty() && config.shared_credentials_files.is_empty() {
-        return None;
-    }
-    let mut files = Files::builder();
-    if config.shared_config_files.is_empty() {
-        files = files.include_default_config_file(true);
-    }
-    if config.shared_credentials_files.is_empty() {
-        files = files.include_default_credentials_file(true);
-    }
-    for path in &config.shared_config_files {
-        files = files.with_file(Kind::Config, path);
-    }
-    for path in &config.shared_credentials_files {
-        files = files.with_file(Kind::Credentials, path);
-    }
-    Some(files.build())
 }
 
 /// Returns the first configured credential source: static keys, web identity or profile. Falls back to the default
@@ -226,7 +199,7 @@ fn provider_config(config: &AwsConfig, base: &Base) -> ProviderConfig {
 
 fn profile_source(name: Option<&str>, config: &AwsConfig, provider: &ProviderConfig) -> SharedCredentialsProvider {
     let mut source = ProfileFileCredentialsProvider::builder().configure(provider);
-    if let Some(files) = files(config) {
+    if let Some(files) = shared_files(config) {
         source = source.profile_files(files);
     }
     if let Some(name) = name {
@@ -302,8 +275,8 @@ mod tests {
 
     #[test]
     fn default_files_are_left_to_the_sdk() {
-        assert!(files(&AwsConfig::default()).is_none());
+        assert!(shared_files(&AwsConfig::default()).is_none());
         let config = AwsConfig { shared_config_files: vec!["here".into()], ..AwsConfig::default() };
-        assert!(files(&config).is_some());
+        assert!(shared_files(&config).is_some());
     }
 }

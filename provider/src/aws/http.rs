@@ -1,6 +1,5 @@
 //! The HTTP client that all services share: TLS with aws-lc, an optional proxy, an optional bundle of certificates.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -12,6 +11,9 @@ use aws_smithy_runtime_api::client::http::{
     HttpClient as _, HttpConnector, HttpConnectorFuture, SharedHttpClient, SharedHttpConnector, http_client_fn,
 };
 use aws_smithy_runtime_api::client::orchestrator::HttpRequest;
+use rustls::RootCertStore;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject as _;
 use tokio::sync::Semaphore;
 
 use super::config::AwsConfig;
@@ -119,42 +121,24 @@ pub fn is_loopback(url: &str) -> bool {
 fn tls(config: &AwsConfig) -> Result<TlsContext, String> {
     let mut store = TrustStore::default();
     let environment = || std::env::var_os(BUNDLE).filter(|path| !path.is_empty()).map(PathBuf::from);
-    let bundle = config.ca_bundle.clone().or_else(environment);
-    let bundle = bundle.as_deref();
-    if let Some(path) = bundle {
-        store.add_pem_certificate(read_bundle(path)?);
+    if let Some(path) = config.ca_bundle.clone().or_else(environment) {
+        let bundle = read_bundle(&path);
+        store.add_pem_certificate(
+            bundle.map_err(|why| format!("customCaBundle (AWS_CA_BUNDLE) {} {why}", path.display()))?,
+        );
     }
-    let context = TlsContext::builder()
-        .with_trust_store(store)
-        .build()
-        .map_err(|error| format!("the TLS settings cannot be used: {error}"))?;
-    if let Some(path) = bundle {
-        // The HTTP client panics on a certificate that it cannot parse, and only when the first call is made.
-        let probe = context.clone();
-        catch_unwind(AssertUnwindSafe(|| {
-            drop(
-                ConnectorBuilder::default()
-                    .tls_provider(Provider::Rustls(CryptoMode::AwsLc))
-                    .tls_context(probe)
-                    .build(),
-            );
-        }))
-        .map_err(|_| {
-            format!("customCaBundle (AWS_CA_BUNDLE) {} contains a certificate that cannot be parsed", path.display())
-        })?;
-    }
-    Ok(context)
+    let context = TlsContext::builder().with_trust_store(store).build();
+    context.map_err(|error| format!("the TLS settings cannot be used: {error}"))
 }
 
-fn read_bundle(path: &Path) -> Result<Vec<u8>, String> {
-    let shown = path.display();
-    let text = crate::files::read_text(path)
-        .map_err(|error| format!("customCaBundle (AWS_CA_BUNDLE) {shown} cannot be read: {error}"))?;
-    let begins = text.matches("-----BEGIN CERTIFICATE-----").count();
-    if begins == 0 || begins != text.matches("-----END CERTIFICATE-----").count() {
-        return Err(format!("customCaBundle (AWS_CA_BUNDLE) {shown} contains no complete PEM certificate"));
+/// Checks each certificate, because the HTTP client panics on one that it cannot parse.
+fn read_bundle(path: &Path) -> Result<String, String> {
+    let text = crate::files::read_text(path).map_err(|error| format!("cannot be read: {error}"))?;
+    let mut roots = RootCertStore::empty();
+    if !CertificateDer::pem_slice_iter(text.as_bytes()).all(|one| one.is_ok_and(|one| roots.add(one).is_ok())) {
+        return Err("contains a certificate that cannot be parsed".to_owned());
     }
-    Ok(text.into_bytes())
+    if roots.is_empty() { Err("contains no PEM certificate".to_owned()) } else { Ok(text) }
 }
 
 #[cfg(test)]

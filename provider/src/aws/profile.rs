@@ -11,7 +11,7 @@ use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
 use super::config::{AssumeRole, AwsConfig};
-use super::{call_error, credentials, retry};
+use super::{call_error, retry};
 
 /// Calls that waited for the same `credential_process` get its failure for this long, so that it asks a person once.
 const SHARED_FAILURE: Duration = Duration::from_secs(5);
@@ -33,8 +33,7 @@ pub enum RoleSource<'a> {
 impl Profiles {
     /// Reads the shared files. The SDK reports their mistakes at the first call.
     pub async fn read(config: &AwsConfig) -> Self {
-        let (files, selected) =
-            (credentials::files(config).unwrap_or_default(), config.profile.clone().map(Into::into));
+        let (files, selected) = (shared_files(config).unwrap_or_default(), config.profile.clone().map(Into::into));
         let Ok(all) = profile::load(&Default::default(), &Default::default(), &files, selected).await else {
             return Self::default();
         };
@@ -140,4 +139,31 @@ impl ProvideCredentials for Watched {
     {
         future::ProvideCredentials::new(self.load())
     }
+}
+
+#[expect(deprecated, reason = "the only type that the SDK's own loader takes for other files")]
+type Files = aws_config::profile::profile_file::ProfileFiles;
+
+/// Returns the configured shared files, or `None` for the defaults. If only configuration files or only credentials
+/// files are set, the other kind keeps its default.
+#[expect(deprecated, reason = "see Files")]
+pub fn shared_files(config: &AwsConfig) -> Option<Files> {
+    use aws_config::profile::profile_file::ProfileFileKind as Kind;
+    if config.shared_config_files.is_empty() && config.shared_credentials_files.is_empty() {
+        return None;
+    }
+    let mut files = Files::builder();
+    if config.shared_config_files.is_empty() {
+        files = files.include_default_config_file(true);
+    }
+    if config.shared_credentials_files.is_empty() {
+        files = files.include_default_credentials_file(true);
+    }
+    for path in &config.shared_config_files {
+        files = files.with_file(Kind::Config, path);
+    }
+    for path in &config.shared_credentials_files {
+        files = files.with_file(Kind::Credentials, path);
+    }
+    Some(files.build())
 }

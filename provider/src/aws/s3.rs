@@ -23,23 +23,26 @@ const REGION_HEADER: &str = "x-amz-bucket-region";
 pub struct S3Client {
     client: Client,
     region: String,
+    endpoint: Option<String>,
     failures: Failures,
 }
 
 impl S3Client {
-    /// Creates the client. `endpoint` overrides the default endpoint, and `path_style` selects path-style URLs.
+    /// Creates the client. `endpoint` overrides that of `sdk`.
     #[must_use]
-    pub fn new(sdk: &SdkConfig, endpoint: Option<String>, path_style: bool, redactor: Redactor) -> Self {
+    pub fn new(sdk: &SdkConfig, endpoint: Option<String>, redactor: Redactor) -> Self {
+        let endpoint = endpoint.or_else(|| sdk.endpoint_url().map(str::to_owned));
         let mut config = aws_sdk_s3::config::Builder::from(sdk)
             .interceptor(super::call_log::CallLog)
             .retry_partition(retry::quota("s3"))
-            .force_path_style(path_style)
+            // Custom endpoints cannot take the bucket as part of the host name.
+            .force_path_style(endpoint.is_some())
             .timeout_config(retry::upload_timeouts());
-        if let Some(url) = endpoint {
+        if let Some(url) = &endpoint {
             config = config.endpoint_url(url);
         }
         let region = sdk.region().map(ToString::to_string).unwrap_or_default();
-        Self { client: Client::from_conf(config.build()), region, failures: Failures::new("s3", redactor) }
+        Self { client: Client::from_conf(config.build()), region, endpoint, failures: Failures::new("s3", redactor) }
     }
 
     fn put_object(&self, bucket: &str, key: &str, encryption: &Encryption) -> PutObjectFluentBuilder {
@@ -133,6 +136,10 @@ impl ObjectStore for S3Client {
             message: error.to_string(),
         })?;
         Ok(Some(content.to_vec()))
+    }
+
+    fn endpoint(&self) -> Option<&str> {
+        self.endpoint.as_deref()
     }
 
     async fn bucket(&self, bucket: &str) -> CallResult<Option<String>> {

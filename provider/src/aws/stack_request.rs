@@ -5,7 +5,7 @@ use aws_sdk_cloudformation::types::{
     Capability, DeploymentConfig, DeploymentConfigMode, OnFailure as WireOnFailure, Parameter, RollbackConfiguration,
     RollbackTrigger, Tag,
 };
-use starburst_core::ports::{OnFailure, ParameterValue, StackRequest, TemplateSource};
+use starburst_core::ports::{OnFailure, ParameterValue, StackRequest};
 
 use super::redact::Redactor;
 
@@ -19,13 +19,7 @@ pub fn parameters(request: &StackRequest) -> Vec<Parameter> {
         }
         .build()
     };
-    let of_text = match &request.template {
-        TemplateSource::Text(text) => text.parameters.iter(),
-        _ => Default::default(),
-    };
-    let of_text = of_text.map(|(name, text)| Parameter::builder().parameter_key(name).parameter_value(text).build());
-    let is_left_out = |name| matches!(&request.template, TemplateSource::Text(text) if text.left_out.contains(name));
-    request.parameters.iter().filter(|(name, _)| !is_left_out(*name)).map(parameter).chain(of_text).collect()
+    request.parameters.iter().map(parameter).collect()
 }
 
 /// Registers the request's secrets for redaction from responses.
@@ -102,7 +96,7 @@ pub fn retain_except_on_create(request: &StackRequest) -> Option<bool> {
 mod tests {
     use std::collections::BTreeMap;
 
-    use starburst_core::ports::RequestText;
+    use starburst_core::ports::TemplateSource;
 
     use super::*;
 
@@ -146,26 +140,6 @@ mod tests {
         assert_eq!(on_failure(&express), None);
         assert_eq!(disable_rollback(&express), None);
         assert_eq!(deployment(&express).and_then(|config| config.disable_rollback()), Some(false));
-    }
-
-    fn text() -> RequestText {
-        RequestText {
-            body: "text".to_owned(),
-            parameters: BTreeMap::from([("Part".to_owned(), "more".to_owned())]),
-            ..RequestText::default()
-        }
-    }
-
-    #[test]
-    fn only_inline_templates_add_their_parameters() {
-        let names = |template| {
-            let request = StackRequest { template, ..request(OnFailure::Rollback, false) };
-            let parameters = parameters(&request);
-            parameters.iter().filter_map(|parameter| parameter.parameter_key().map(str::to_owned)).collect::<Vec<_>>()
-        };
-        let hosted = TemplateSource::Hosted { url: "https://b.s3.amazonaws.com/k".into(), text: text().body };
-        assert!(names(TemplateSource::Text(text())).contains(&"Part".to_owned()));
-        assert!(!names(hosted).contains(&"Part".to_owned()));
     }
 
     #[test]

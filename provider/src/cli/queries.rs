@@ -193,7 +193,7 @@ impl Selection {
                 json!(shortened(&words.join(" "))),
             ]
         }));
-        let table = table::of(&["query", "user", "result", "seconds", "CPU seconds", "text"], &rows, "-");
+        let table = table::text(&["query", "user", "result", "seconds", "CPU seconds", "text"], &rows, "-");
         format!("{table}\n({} of {} queries in the last {})", rows.len(), self.matching, queries.since)
     }
 
@@ -215,7 +215,7 @@ impl Selection {
             vec![json!(total.name), json!(total.queries), json!(total.failed), tenths(total.cpu_seconds), json!(cost)]
         }));
         let owner = if owner == Owner::User { "user" } else { "group" };
-        let table = table::of(&[owner, "queries", "failed", "CPU seconds", "estimated cost"], &rows, "-");
+        let table = table::text(&[owner, "queries", "failed", "CPU seconds", "estimated cost"], &rows, "-");
         format!(
             "{table}\n({} of {all} {owner}s in the last {}; the cost excludes idle time and coordinators)",
             rows.len(),

@@ -60,7 +60,7 @@ pub fn list(list: &List, client: Client) -> ExitCode {
 /// Runs `status`.
 pub fn run(arguments: &Status, client: Client) -> ExitCode {
     arguments.aws.read(&arguments.stack, client, async |_, ports| {
-        let cluster = status::of(ports, &status::stack(ports, &arguments.stack).await?).await?;
+        let cluster = status::read(ports, &status::stack(ports, &arguments.stack).await?).await?;
         print(&if arguments.json { text::json(&cluster) } else { describe(&cluster) });
         Ok(exit_code(arguments.check, &[cluster.summary]))
     })
@@ -89,7 +89,11 @@ fn describe_all(clusters: &[Summary]) -> String {
     let problems = clusters
         .iter()
         .flat_map(|one| one.problems.iter().map(|problem| format!("\n{}: {}", one.name, printable(problem))));
-    format!("{}\n{}", table::of(&header, &Vec::from_iter(clusters.iter().map(row)), "-"), problems.collect::<String>())
+    format!(
+        "{}\n{}",
+        table::text(&header, &Vec::from_iter(clusters.iter().map(row)), "-"),
+        problems.collect::<String>()
+    )
 }
 
 fn ready_of_wanted(nodes: &Availability) -> String {
@@ -109,7 +113,7 @@ fn describe(cluster: &status::Status) -> String {
             json!(node.status),
         ]
     };
-    let nodes = table::of(
+    let nodes = table::text(
         &["node", "role", "type", "health", "age", "status"],
         &Vec::from_iter(cluster.nodes.iter().map(row)),
         "-",

@@ -9,7 +9,7 @@ use super::text::printable;
 const MAX_COLUMN_WIDTH: usize = 80;
 
 /// Returns the table. Numbers are aligned on the right, and `null` stands for a missing value.
-pub fn of(columns: &[impl AsRef<str>], rows: &[Vec<Json>], null: &str) -> String {
+pub fn text(columns: &[impl AsRef<str>], rows: &[Vec<Json>], null: &str) -> String {
     let head: Vec<(String, bool)> = columns.iter().map(|name| (printable(name.as_ref()), false)).collect();
     let rows: Vec<Vec<(String, bool)>> =
         rows.iter().map(|row| row.iter().map(|value| (cell(value, null), value.is_number())).collect()).collect();

@@ -6,7 +6,8 @@ use std::io::{IsTerminal as _, Write as _};
 use std::process::ExitCode;
 
 use clap::Args;
-use starburst_core::cluster::{self, SizeChange, account, fields_of_resources};
+use starburst_core::cluster::live::account;
+use starburst_core::cluster::{self, SizeChange, fields_of_resources};
 use starburst_core::failure::{Client, Failure};
 use starburst_core::ports::{Clock as _, Ports, Progress, ProgressSink};
 use starburst_core::stack::{Followed, Follower, arn};

@@ -1,5 +1,6 @@
 //! Removes differences caused by operating systems and editors, so that a folder packs identically on every machine.
 
+use encoding_rs::{Encoding, UTF_8};
 use starburst_core::cluster::escape_property;
 
 /// Names of metadata left by file managers and archivers, matched against each path component.
@@ -20,11 +21,13 @@ pub fn is_clutter(name: &str) -> bool {
 
 /// Converts text to UTF-8 with Unix line endings and no byte order mark. Binary content is unchanged.
 pub fn text(content: Vec<u8>) -> Vec<u8> {
-    let content = match content.as_slice() {
-        [0xff, 0xfe, rest @ ..] => wide(rest, u16::from_le_bytes).unwrap_or(content),
-        [0xfe, 0xff, rest @ ..] => wide(rest, u16::from_be_bytes).unwrap_or(content),
-        [0xef, 0xbb, 0xbf, rest @ ..] => rest.to_vec(),
-        _ => content,
+    let content = match Encoding::for_bom(&content) {
+        Some((encoding, mark)) if encoding == UTF_8 => content[mark..].to_vec(),
+        Some((encoding, mark)) => encoding
+            .decode_without_bom_handling_and_without_replacement(&content[mark..])
+            .map(|text| text.into_owned().into_bytes())
+            .unwrap_or(content),
+        None => content,
     };
     if content.contains(&0) {
         return content;
@@ -89,13 +92,6 @@ fn ascii_line(line: &str) -> String {
         }
     }
     ascii + end
-}
-
-/// Converts UTF-16 to UTF-8, or returns `None` if it is invalid.
-fn wide(bytes: &[u8], read: fn([u8; 2]) -> u16) -> Option<Vec<u8>> {
-    let (units, rest) = bytes.as_chunks::<2>();
-    let text: Result<String, _> = char::decode_utf16(units.iter().map(|unit| read(*unit))).collect();
-    text.ok().filter(|_| rest.is_empty()).map(String::into_bytes)
 }
 
 #[cfg(test)]

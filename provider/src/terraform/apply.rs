@@ -235,7 +235,7 @@ fn state_response(state: &Value, private: &Private, diagnostics: Vec<Diagnostic>
     wire::Response {
         new_state: Some(encode(Some(state), &CLUSTER)),
         private: private.to_bytes(),
-        new_identity: identity::of(state.at(&Path::root().key("id"))),
+        new_identity: identity::from_id(state.at(&Path::root().key("id"))),
         diagnostics,
         ..Default::default()
     }

@@ -37,7 +37,7 @@ pub fn schema() -> ResourceIdentitySchema {
 }
 
 /// Returns the identity of a stack, or `None` if its ID is unknown or empty.
-pub fn of(id: &Value) -> Option<ResourceIdentityData> {
+pub fn from_id(id: &Value) -> Option<ResourceIdentityData> {
     id.as_text().filter(|id| !id.is_empty())?;
     let value = Value::Map(std::iter::once((KEY.to_owned(), id.clone())).collect());
     Some(ResourceIdentityData { identity_data: Some(encode(Some(&value), &attributes())) })

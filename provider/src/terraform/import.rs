@@ -36,7 +36,7 @@ pub fn import(provider: &Provider, request: &import_wire::Request) -> import_wir
         state: Some(state),
         private,
         // An import by name gets its identity when the stack is read.
-        identity: id.starts_with("arn:").then(|| identity::of(&Value::text(id.as_str()))).flatten(),
+        identity: id.starts_with("arn:").then(|| identity::from_id(&Value::text(id.as_str()))).flatten(),
     };
     import_wire::Response {
         imported_resources: vec![imported],
@@ -53,7 +53,7 @@ pub fn move_state(provider: &Provider, request: &move_wire::Request) -> move_wir
             move_wire::Response {
                 target_state: Some(state),
                 target_private: private,
-                target_identity: identity::of(&Value::text(id)),
+                target_identity: identity::from_id(&Value::text(id)),
                 diagnostics: Vec::new(),
             }
         }

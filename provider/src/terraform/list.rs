@@ -49,7 +49,7 @@ fn event(listed: &Listed, whole: Option<Result<Value, Vec<Diagnostic>>>) -> wire
         Some(Err(diagnostic)) => (None, diagnostic),
     };
     wire::Event {
-        identity: identity::of(&Value::text(listed.id.as_str())),
+        identity: identity::from_id(&Value::text(listed.id.as_str())),
         display_name: listed.name.clone(),
         resource_object: object,
         diagnostic,

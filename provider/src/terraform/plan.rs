@@ -101,7 +101,8 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
         successor: Successor::of(&checked.inputs),
     };
     // Prefer the preview's plan: if operators manage the group's size, only AWS has the counts for a rolling update.
-    let mut found = warnings::of(previewed.as_ref().map_or(&change, |previewed| &previewed.plan), prior.is_some());
+    let mut found =
+        warnings::diagnostics(previewed.as_ref().map_or(&change, |previewed| &previewed.plan), prior.is_some());
     let mut of_files = Vec::from_iter(checked.violations.iter().filter(|one| *one.code == UNREADABLE_FILE).cloned());
     if usage == PreviewUse::Again && prior.is_some() && of_files.is_empty() {
         let changed = private.refreshed_files.changed_in(&PlannedFiles::of(&checked.inputs));
@@ -120,7 +121,7 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
             .collect(),
         planned_private: Private { planned: Some(planned), ..private.clone() }.to_bytes(),
         diagnostics: found,
-        planned_identity: identity::of(state.at(&Path::root().key("id"))),
+        planned_identity: identity::from_id(state.at(&Path::root().key("id"))),
         deferred,
         ..Default::default()
     })

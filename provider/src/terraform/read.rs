@@ -83,7 +83,7 @@ fn response(found: &ReadCluster, stored: &Value, known: &Private, diagnostics: V
     wire::Response {
         new_state: Some(encode(Some(&state), &CLUSTER)),
         private: private.to_bytes(),
-        new_identity: identity::of(state.at(&Path::root().key("id"))),
+        new_identity: identity::from_id(state.at(&Path::root().key("id"))),
         diagnostics,
         deferred: None,
     }

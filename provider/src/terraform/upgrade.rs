@@ -37,7 +37,7 @@ pub fn identity(request: &upgrade_resource_identity::Request) -> upgrade_resourc
         return response(None, vec![newer(request.version, IDENTITY_VERSION)]);
     }
     match identity::id_in_stored(request.raw_identity.as_ref()) {
-        Ok(Some(id)) => response(identity::of(&Value::text(id)), Vec::new()),
+        Ok(Some(id)) => response(identity::from_id(&Value::text(id)), Vec::new()),
         Ok(None) => response(
             None,
             vec![diagnostics::error(

@@ -11,7 +11,7 @@ use super::values::shapes::CLUSTER;
 use super::wire::Diagnostic;
 
 /// Returns one warning for each topic of notes, and one for each violation.
-pub fn of(plan: &Plan, is_update: bool) -> Vec<Diagnostic> {
+pub fn diagnostics(plan: &Plan, is_update: bool) -> Vec<Diagnostic> {
     let notes = plan
         .notes
         .by_topic()
@@ -27,6 +27,7 @@ fn summary(topic: NoteTopic, plan: &Plan, is_update: bool) -> Option<&'static st
         NoteTopic::Harm(Harm::LostData) => "This plan loses data",
         NoteTopic::Harm(Harm::LostAccess) => "This plan removes access",
         NoteTopic::OpenAccess => "This plan removes the access control",
+        NoteTopic::Upgrade => "This plan upgrades the cluster's template",
         NoteTopic::Unknown => "This plan depends on unknown values",
         NoteTopic::StackStatus => "The stack is not ready",
         NoteTopic::Rollback => "If this update fails",

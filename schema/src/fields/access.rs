@@ -7,7 +7,7 @@ use crate::format::Format;
 pub static OIDC_ISSUER: Field = Field::new("presto.authentication.oidc.issuer", Kind::Text)
     .constraints(&[Constraint::Form(Format::Issuer)])
     .node_setting("oidc_issuer", COORDINATORS)
-    .parameter(Parameter::text("OidcIssuer").fixed())
+    .parameter(Parameter::text("OidcIssuer"))
     .doc(
         "Issuer URL of the OpenID Connect identity provider, exactly as it publishes it. If unset, OpenID Connect is \
          disabled.",
@@ -18,7 +18,7 @@ pub static OIDC_ISSUER: Field = Field::new("presto.authentication.oidc.issuer", 
 pub static OIDC_CLIENT_ID: Field = Field::new("presto.authentication.oidc.clientId", Kind::Text)
     .constraints(&[Constraint::Length(1, 255)])
     .node_setting("oidc_client", COORDINATORS)
-    .parameter(Parameter::text("OidcClientId").fixed())
+    .parameter(Parameter::text("OidcClientId"))
     .doc(
         "Client ID of the cluster at the identity provider; required for OpenID Connect. The client's redirect URI is \
          `coordinatorUrl` followed by `/oauth2/callback`.",
@@ -28,7 +28,7 @@ pub static OIDC_CLIENT_ID: Field = Field::new("presto.authentication.oidc.client
 /// `presto.authentication.oidc.clientSecretArn`.
 pub static OIDC_CLIENT_SECRET_ARN: Field = Field::new("presto.authentication.oidc.clientSecretArn", Kind::Text)
     .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])
-    .parameter(Parameter::text("OidcSecretArn").fixed())
+    .parameter(Parameter::text("OidcSecretArn"))
     .doc(
         "ARN of a Secrets Manager secret with the client secret; required for OpenID Connect. Use a plaintext secret, \
          a JSON secret with the key `client_secret`, or `ARN:key::` to select another key.",
@@ -40,7 +40,7 @@ pub static OIDC_PRINCIPAL_FIELD: Field = Field::new("presto.authentication.oidc.
     .default_text("sub")
     .constraints(&[Constraint::Length(1, 128)])
     .node_setting("oidc_principal", COORDINATORS)
-    .parameter(Parameter::text("OidcPrincipal").fixed())
+    .parameter(Parameter::text("OidcPrincipal"))
     .doc("The claim to use as the Trino user name, such as `email`. Choose one that users cannot change themselves.")
     .example("\"email\"");
 
@@ -48,7 +48,7 @@ pub static OIDC_PRINCIPAL_FIELD: Field = Field::new("presto.authentication.oidc.
 pub static OIDC_SCOPES: Field = Field::new("presto.authentication.oidc.scopes", Kind::Set)
     .constraints(&[Constraint::Items(1, 10), Constraint::Form(Format::Scope)])
     .node_setting("oidc_scopes", COORDINATORS)
-    .parameter(Parameter::text("OidcScopes").fixed().kind(ParameterType::String).encoding(ParameterEncoding::CommaList))
+    .parameter(Parameter::text("OidcScopes").kind(ParameterType::String).encoding(ParameterEncoding::CommaList))
     .doc(
         "Up to 10 scopes that Trino requests. With `offline_access`, Trino refreshes tokens. Default: `openid`, plus \
          `email` or `profile` if the principal field is `email` or `preferred_username`.",
@@ -59,7 +59,7 @@ pub static OIDC_SCOPES: Field = Field::new("presto.authentication.oidc.scopes", 
 pub static OIDC_USE_USERINFO_ENDPOINT: Field = Field::new("presto.authentication.oidc.useUserinfoEndpoint", Kind::Bool)
     .default_bool(true)
     .node_setting("oidc_userinfo", COORDINATORS)
-    .parameter(Parameter::yes_no("OidcUserinfo").fixed())
+    .parameter(Parameter::yes_no("OidcUserinfo"))
     .doc(
         "Whether Trino validates each access token with the identity provider. Otherwise the token must be a JWT, \
          which Trino validates itself.",
@@ -70,9 +70,7 @@ pub static OIDC_USE_USERINFO_ENDPOINT: Field = Field::new("presto.authentication
 pub static OIDC_ADDITIONAL_AUDIENCES: Field = Field::new("presto.authentication.oidc.additionalAudiences", Kind::Set)
     .constraints(&[Constraint::Items(1, 10), Constraint::Form(Format::Audience)])
     .node_setting("oidc_audiences", COORDINATORS)
-    .parameter(
-        Parameter::text("OidcAudiences").fixed().kind(ParameterType::String).encoding(ParameterEncoding::CommaList),
-    )
+    .parameter(Parameter::text("OidcAudiences").kind(ParameterType::String).encoding(ParameterEncoding::CommaList))
     .doc(
         "Up to 10 additional audiences or client IDs whose access tokens are accepted, such as those of a BI tool. If \
          unset, only tokens issued for `presto.authentication.oidc.clientId` are accepted.",
@@ -92,7 +90,7 @@ const PASSWORD: &[Field] = &[Field::new("passwordSecretArn", Kind::Text)
 pub static PASSWORDS: Field = Field::new("presto.authentication.passwords", Kind::Keyed(PASSWORD))
     .constraints(&[Constraint::Items(0, 1000), Constraint::Keys(Format::LoginName)])
     .keeps_empty()
-    .parameter(Parameter::text("PasswordUsers").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("PasswordUsers").encoding(ParameterEncoding::Json))
     .doc(
         "Users who log in with a password, keyed by user name. Turning password authentication on or off replaces the \
          coordinators. Default: none.",
@@ -104,14 +102,14 @@ pub static PASSWORDS: Field = Field::new("presto.authentication.passwords", Kind
 /// `presto.accessControl.groups`.
 pub static GROUPS: Field = Field::new("presto.accessControl.groups", Kind::Sets)
     .constraints(&[Constraint::Keys(Format::LoginName), Constraint::Form(Format::UserName)])
-    .parameter(Parameter::text("UserGroups").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("UserGroups").encoding(ParameterEncoding::Json))
     .doc("User names of each group's members, keyed by group name. Default: no groups.")
     .example("{\"analysts\": [\"ada\", \"ben\"]}");
 
 /// `presto.accessControl.groupsFile`.
 pub static GROUPS_FILE: Field = Field::new("presto.accessControl.groupsFile", Kind::File)
     .constraints(&[Constraint::Form(Format::S3UriOrPath)])
-    .parameter(Parameter::text("UserGroupsURI").fixed().encoding(ParameterEncoding::UploadedUri))
+    .parameter(Parameter::text("UserGroupsURI").encoding(ParameterEncoding::UploadedUri))
     .doc(
         "A file with more groups, one `GROUP:USER,USER` per line: an `s3://` URI, whose changes the coordinators \
          follow, or a local file, which the provider uploads. Default: none.",
@@ -122,7 +120,7 @@ pub static GROUPS_FILE: Field = Field::new("presto.accessControl.groupsFile", Ki
 pub static LDAP_URL: Field = Field::new("presto.accessControl.ldap.url", Kind::Text)
     .constraints(&[Constraint::Length(1, 128)])
     .node_setting("ldap_url", COORDINATORS)
-    .parameter(Parameter::text("LdapUrl").fixed())
+    .parameter(Parameter::text("LdapUrl"))
     .doc("`ldaps://` or `ldap://` URL of the server that knows each user's groups. Default: no LDAP.")
     .example("\"ldaps://ldap.corp.example\"");
 
@@ -130,7 +128,7 @@ pub static LDAP_URL: Field = Field::new("presto.accessControl.ldap.url", Kind::T
 pub static LDAP_BIND_DN: Field = Field::new("presto.accessControl.ldap.bindDn", Kind::Text)
     .constraints(&[Constraint::Length(1, 200)])
     .node_setting("ldap_user", COORDINATORS)
-    .parameter(Parameter::text("LdapBindDn").fixed())
+    .parameter(Parameter::text("LdapBindDn"))
     .doc("Distinguished name of the account that searches the directory; required for LDAP.")
     .example("\"cn=trino,dc=corp\"");
 
@@ -138,7 +136,7 @@ pub static LDAP_BIND_DN: Field = Field::new("presto.accessControl.ldap.bindDn", 
 pub static LDAP_PASSWORD_SECRET_ARN: Field = Field::new("presto.accessControl.ldap.passwordSecretArn", Kind::Text)
     .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])
     .node_setting("ldap_secret", COORDINATORS)
-    .parameter(Parameter::text("LdapSecretArn").fixed())
+    .parameter(Parameter::text("LdapSecretArn"))
     .doc("ARN of a Secrets Manager secret with that account's password; required for LDAP.")
     .example("\"arn:aws:secretsmanager:eu-central-1:123456789012:secret:ldap-AbCdEf\"");
 
@@ -146,7 +144,7 @@ pub static LDAP_PASSWORD_SECRET_ARN: Field = Field::new("presto.accessControl.ld
 pub static LDAP_USER_BASE_DN: Field = Field::new("presto.accessControl.ldap.userBaseDn", Kind::Text)
     .constraints(&[Constraint::Length(1, 200)])
     .node_setting("ldap_users", COORDINATORS)
-    .parameter(Parameter::text("LdapUserBase").fixed())
+    .parameter(Parameter::text("LdapUserBase"))
     .doc("Base of the search for users; required for LDAP.")
     .example("\"ou=people,dc=corp\"");
 
@@ -154,7 +152,7 @@ pub static LDAP_USER_BASE_DN: Field = Field::new("presto.accessControl.ldap.user
 pub static LDAP_USER_FILTER: Field = Field::new("presto.accessControl.ldap.userFilter", Kind::Text)
     .constraints(&[Constraint::Length(1, 200)])
     .node_setting("ldap_filter", COORDINATORS)
-    .parameter(Parameter::text("LdapUserFilter").fixed())
+    .parameter(Parameter::text("LdapUserFilter"))
     .doc("Filter that finds a user, with `{0}` for the user name. Default: `(uid={0})`.")
     .example("\"(mail={0})\"");
 
@@ -162,7 +160,7 @@ pub static LDAP_USER_FILTER: Field = Field::new("presto.accessControl.ldap.userF
 pub static LDAP_GROUP_BASE_DN: Field = Field::new("presto.accessControl.ldap.groupBaseDn", Kind::Text)
     .constraints(&[Constraint::Length(1, 200)])
     .node_setting("ldap_groups", COORDINATORS)
-    .parameter(Parameter::text("LdapGroupBase").fixed())
+    .parameter(Parameter::text("LdapGroupBase"))
     .doc("Base of the search for groups that have the user as a `member`. If unset, Trino reads the user's `memberOf`.")
     .example("\"ou=groups,dc=corp\"");
 
@@ -194,7 +192,7 @@ pub static GRANTS: Field = Field::new("presto.accessControl.grants", Kind::Objec
     .nulls(Nulls::Refused)
     .constraints(&[Constraint::Items(0, 10_000)])
     .keeps_empty()
-    .parameter(Parameter::text("Grants").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("Grants").encoding(ParameterEncoding::Json))
     .doc(
         "Read or write access to tables. Everything else is denied, and users see only their own queries. If unset, \
          every authenticated user can read and write everything, unless rules are set.",
@@ -204,7 +202,7 @@ pub static GRANTS: Field = Field::new("presto.accessControl.grants", Kind::Objec
 /// `presto.accessControl.rules`.
 pub static RULES: Field = Field::new("presto.accessControl.rules", Kind::File)
     .constraints(&[Constraint::Form(Format::S3UriOrPath)])
-    .parameter(Parameter::text("AccessRulesURI").fixed().encoding(ParameterEncoding::UploadedUri))
+    .parameter(Parameter::text("AccessRulesURI").encoding(ParameterEncoding::UploadedUri))
     .doc(
         "A JSON file of Trino system access control rules to use instead of grants, for example for row filters and \
          column masks: an `s3://` URI, or a local file, which the provider uploads. Default: none.",
@@ -214,7 +212,7 @@ pub static RULES: Field = Field::new("presto.accessControl.rules", Kind::File)
 /// `presto.accessControl.rulesSha256`.
 pub static RULES_SHA256: Field = Field::new("presto.accessControl.rulesSha256", Kind::Text)
     .constraints(&[Constraint::Form(Format::Sha256)])
-    .parameter(Parameter::text("AccessRulesSha256").fixed())
+    .parameter(Parameter::text("AccessRulesSha256"))
     .doc(
         "SHA-256 of the file at the `s3://` URI in `presto.accessControl.rules`, in hexadecimal. \
          Nodes reject a file that does not match. If unset, nodes check only files that the provider uploads.",

@@ -36,7 +36,7 @@ pub static S3_ROOT_MOUNT: Field = Field::new("alluxio.s3RootMount", Kind::Text)
 /// `alluxio.preload`.
 pub static PRELOAD: Field = Field::new("alluxio.preload", Kind::List)
     .constraints(&[Constraint::Items(0, 50), Constraint::Form(Format::Subfolder)])
-    .parameter(Parameter::text("AlluxioPreload").fixed().encoding(ParameterEncoding::CommaList))
+    .parameter(Parameter::text("AlluxioPreload").encoding(ParameterEncoding::CommaList))
     .doc(
         "Folders below `alluxio.s3RootMount` that the cluster keeps loaded, the most important first. The first \
          folder raises the default of `alluxio.workerStorage.alluxioPercent`, which replaces the workers. Default: none.",
@@ -135,7 +135,7 @@ pub static WORKER_STORAGE_PERCENT: Field = Field::new("alluxio.workerStorage.per
 pub static WORKER_STORAGE_ALLUXIO_PERCENT: Field = Field::new("alluxio.workerStorage.alluxioPercent", Kind::Integer)
     .constraints(&[Constraint::Range(1, 90)])
     .node_setting("alluxio_percent", WORKERS)
-    .parameter(Parameter::text("AlluxioPercent").fixed())
+    .parameter(Parameter::text("AlluxioPercent"))
     .doc(
         "Percentage of a `tiered` cache that Alluxio gets, 1 to 90; Trino's cache gets the rest. Default: 50 with \
          `alluxio.preload`, otherwise 1.",

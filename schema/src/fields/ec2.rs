@@ -32,7 +32,7 @@ pub static WORKER_SCALING: Field = Field::new("ec2.workerScaling", Kind::Choice(
 /// `ec2.autoScaling.minWorkers`.
 pub static AUTO_SCALING_MIN_WORKERS: Field = Field::new("ec2.autoScaling.minWorkers", Kind::Integer)
     .constraints(&[Constraint::Range(0, 1000)])
-    .parameter(Parameter::text("AutoScalingMinimum").fixed())
+    .parameter(Parameter::text("AutoScalingMinimum"))
     .doc(
         "Minimum number of workers, 0 to 1000. Set this and `ec2.autoScaling.maxWorkers` to scale with the query \
          load, starting from `ec2.workerCount`. If unset, the number stays as the program sets it.",
@@ -42,7 +42,7 @@ pub static AUTO_SCALING_MIN_WORKERS: Field = Field::new("ec2.autoScaling.minWork
 /// `ec2.autoScaling.maxWorkers`.
 pub static AUTO_SCALING_MAX_WORKERS: Field = Field::new("ec2.autoScaling.maxWorkers", Kind::Integer)
     .constraints(&[Constraint::Range(1, 1000)])
-    .parameter(Parameter::text("AutoScalingMaximum").fixed())
+    .parameter(Parameter::text("AutoScalingMaximum"))
     .doc("Maximum number of workers, 1 to 1000, even during a rolling update. If unset, autoscaling is disabled.")
     .example("8");
 
@@ -68,7 +68,7 @@ pub static SCHEDULED: &[Field] = &[
 /// `ec2.autoScaling.schedule`.
 pub static AUTO_SCALING_SCHEDULE: Field = Field::new("ec2.autoScaling.schedule", Kind::Objects(SCHEDULED))
     .constraints(&[Constraint::Items(0, 6)])
-    .parameter(Parameter::text("AutoScalingSchedule").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("AutoScalingSchedule").encoding(ParameterEncoding::Json))
     .doc(
         "Up to six scheduled changes to the minimum number of workers, for example in the morning and evening. If \
          unset, the minimum is always `ec2.autoScaling.minWorkers`.",
@@ -81,7 +81,7 @@ pub static AUTO_SCALING_SCHEDULE: Field = Field::new("ec2.autoScaling.schedule",
 /// `ec2.autoScaling.idleStop`.
 pub static AUTO_SCALING_IDLE_STOP: Field = Field::new("ec2.autoScaling.idleStop", Kind::Text)
     .constraints(&[Constraint::Form(Format::Duration)])
-    .parameter(Parameter::text("AutoScalingIdleStop").fixed().encoding(ParameterEncoding::Seconds))
+    .parameter(Parameter::text("AutoScalingIdleStop").encoding(ParameterEncoding::Seconds))
     .doc(
         "Idle time after which the cluster scales to zero workers, `5m` or more. The next query waits for a new \
          worker. If unset, `ec2.autoScaling.minWorkers` workers keep running.",
@@ -92,7 +92,7 @@ pub static AUTO_SCALING_IDLE_STOP: Field = Field::new("ec2.autoScaling.idleStop"
 pub static SPOT_PERCENTAGE: Field = Field::new("ec2.spot.percentage", Kind::Integer)
     .constraints(&[Constraint::Range(0, 100)])
     .effect(Effect::Roll(WORKERS))
-    .parameter(Parameter::text("OnDemandPercentage").fixed().encoding(ParameterEncoding::PercentComplement))
+    .parameter(Parameter::text("OnDemandPercentage").encoding(ParameterEncoding::PercentComplement))
     .doc(
         "Percentage of workers that are Spot Instances, 0 to 100. EC2 can reclaim them with two minutes' notice. \
          Default: none.",
@@ -105,7 +105,6 @@ pub static SPOT_INSTANCE_TYPES: Field = Field::new("ec2.spot.instanceTypes", Kin
     .effect(Effect::Roll(WORKERS))
     .parameter(
         Parameter::text("SpotInstanceTypes")
-            .fixed()
             .kind(ParameterType::CommaDelimitedList)
             .encoding(ParameterEncoding::PaddedList(5, "none")),
     )
@@ -193,8 +192,7 @@ pub static MANAGED_POLICY_ARNS: Field = Field::new("ec2.managedPolicyArns", Kind
     .parameter(
         Parameter::text("NodePolicyArns")
             .kind(ParameterType::CommaDelimitedList)
-            .encoding(ParameterEncoding::ListOr("none"))
-            .fixed(),
+            .encoding(ParameterEncoding::ListOr("none")),
     )
     .doc(
         "ARNs of managed IAM policies for the roles of all nodes. Include those that your account's automation \
@@ -208,7 +206,7 @@ pub static ROLE_PATH: Field = Field::new("ec2.rolePath", Kind::Text)
     .constraints(&[Constraint::Form(Format::IamPath)])
     // IAM cannot change a role's path, and nodes cannot drain once their role is deleted.
     .effect(Effect::Replace)
-    .parameter(Parameter::text("RolePath").fixed())
+    .parameter(Parameter::text("RolePath"))
     .doc("IAM path of the roles and instance profiles that the stack creates. Must start and end with a slash.")
     .example("\"/analytics/\"");
 
@@ -318,8 +316,8 @@ pub static ROLLING_UPDATE_MAX_BATCH_SIZE: Field = Field::new("ec2.rollingUpdate.
     .effect(Effect::Operational)
     .doc(
         "Number of workers to replace at once: a number such as `2`, or a percentage such as `10%`. It is capped at \
-         CloudFormation's limit of 100. Default: 25% of the workers, rounded up. It is 10%, but at least one, before \
-         template version 6, if fewer than all workers must stay in service, or if the scaling maximum leaves no room.",
+         CloudFormation's limit of 100. Default: 25% of the workers, rounded up. It is 10%, but at least one, if fewer \
+         than all workers must stay in service, or if the scaling maximum leaves no room.",
     )
     .example("\"2\"");
 
@@ -367,7 +365,7 @@ pub static ROLLING_UPDATE_ON_DRAIN_TIMEOUT: Field =
 pub static ROLLING_UPDATE_STRATEGY: Field =
     Field::new("ec2.rollingUpdate.strategy", Kind::Choice(&["rolling", "blueGreen"]))
         .default_text("rolling")
-        .parameter(Parameter::text("UpdateStrategy").fixed())
+        .parameter(Parameter::text("UpdateStrategy"))
         .doc(
             "How the cluster gets another release, or a replacement for its only coordinator. With `rolling` it is \
              down while the new nodes boot. With `blueGreen`, a second set of coordinators and workers boots first \

@@ -40,7 +40,7 @@ pub static ALARM_TOPIC_ARN: Field = Field::new("monitoring.alarmTopicArn", Kind:
 /// `monitoring.queryLog.retentionDays`.
 pub static QUERY_LOG_RETENTION_DAYS: Field = Field::new("monitoring.queryLog.retentionDays", Kind::Integer)
     .constraints(RETENTION)
-    .parameter(Parameter::text("QueryLogDays").fixed())
+    .parameter(Parameter::text("QueryLogDays"))
     .doc(
         "Number of days that CloudWatch keeps the query log. Accepts the same values as \
          `monitoring.logRetentionDays`. Turning the log on or off replaces the coordinators. If unset, queries are \

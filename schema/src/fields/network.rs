@@ -67,7 +67,7 @@ pub static ROUTE_TABLE_IDS: Field = Field::new("network.routeTableIds", Kind::Se
 pub static TRUSTED_CERTIFICATES_SECRET_ARN: Field = Field::new("network.trustedCertificatesSecretArn", Kind::Text)
     .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])
     .node_setting("trusted", ALL_NODES)
-    .parameter(Parameter::text("TrustedCertificates").fixed())
+    .parameter(Parameter::text("TrustedCertificates"))
     .doc(
         "ARN of a Secrets Manager secret with CA certificates in PEM format, such as the Amazon RDS CA for your \
          region. Trino, the metastore and Superset trust them in addition to the public CAs. Default: none.",

@@ -32,7 +32,7 @@ pub static HTTPS_PORT: Field = Field::new("presto.https.port", Kind::Integer)
 /// `presto.https.certificateSecretArn`.
 pub static HTTPS_CERTIFICATE_SECRET_ARN: Field = Field::new("presto.https.certificateSecretArn", Kind::Text)
     .constraints(&[Constraint::Form(Format::Arn("secretsmanager"))])
-    .parameter(Parameter::text("PrestoHttpsCertificateSecretArn").fixed())
+    .parameter(Parameter::text("PrestoHttpsCertificateSecretArn"))
     .doc(
         "ARN of a Secrets Manager secret with the certificate chain and private key in PEM format. Turning HTTPS on \
          or off replaces the coordinators. Default: no HTTPS, unless `presto.https.certificateArn` is set.",
@@ -42,7 +42,7 @@ pub static HTTPS_CERTIFICATE_SECRET_ARN: Field = Field::new("presto.https.certif
 /// `presto.https.certificateArn`.
 pub static HTTPS_CERTIFICATE_ARN: Field = Field::new("presto.https.certificateArn", Kind::Text)
     .constraints(&[Constraint::Form(Format::Arn("acm"))])
-    .parameter(Parameter::text("CertificateArn").fixed())
+    .parameter(Parameter::text("CertificateArn"))
     .doc(
         "ARN of an exportable AWS Certificate Manager certificate to use instead of a secret. Renewals are applied \
          automatically. Turning HTTPS on or off replaces the coordinators. Default: none.",
@@ -52,7 +52,7 @@ pub static HTTPS_CERTIFICATE_ARN: Field = Field::new("presto.https.certificateAr
 /// `presto.dns.name`.
 pub static DNS_NAME: Field = Field::new("presto.dns.name", Kind::Text)
     .constraints(&[Constraint::Form(Format::DnsName)])
-    .parameter(Parameter::text("DnsName").fixed())
+    .parameter(Parameter::text("DnsName"))
     .doc(
         "DNS name of the cluster, used in `coordinatorUrl`. The certificate must be valid for it. With authentication \
          enabled, changing it replaces the Superset node. If unset, clients use the IP address.",
@@ -62,7 +62,7 @@ pub static DNS_NAME: Field = Field::new("presto.dns.name", Kind::Text)
 /// `presto.dns.hostedZoneId`.
 pub static DNS_HOSTED_ZONE_ID: Field = Field::new("presto.dns.hostedZoneId", Kind::Text)
     .constraints(&[Constraint::Form(Format::HostedZone)])
-    .parameter(Parameter::text("HostedZoneId").fixed())
+    .parameter(Parameter::text("HostedZoneId"))
     .doc(
         "Route 53 hosted zone in which the stack creates a record that points the DNS name at `coordinatorAddress`. \
          If unset, create the record yourself.",
@@ -74,7 +74,7 @@ pub static INTERNAL_TLS: Field = Field::new("presto.internalTls", Kind::Bool)
     .default_bool(false)
     .node_setting("internal_tls", QUERY_NODES)
     .effect(Effect::Restart)
-    .parameter(Parameter::yes_no("InternalTls").fixed())
+    .parameter(Parameter::yes_no("InternalTls"))
     .doc("Whether Trino encrypts the traffic between its nodes. It needs a certificate and `presto.dns.name`.")
     .example("true");
 
@@ -121,7 +121,7 @@ pub static COORDINATOR_CONFIGURATION: Field = Field::new("presto.coordinatorConf
 pub static COORDINATOR_CONFIGURATION_SHA256: Field = Field::new("presto.coordinatorConfigurationSha256", Kind::Text)
     .constraints(&[Constraint::Form(Format::Sha256)])
     .node_setting("configuration_sha256", COORDINATORS)
-    .parameter(Parameter::text("CoordinatorConfigurationSha256").fixed())
+    .parameter(Parameter::text("CoordinatorConfigurationSha256"))
     .doc(
         "SHA-256 of the archive at the `s3://` URI in `presto.coordinatorConfiguration`, in hexadecimal. \
          Nodes reject a file that does not match. If unset, nodes check only files that the provider uploads.",
@@ -143,7 +143,7 @@ pub static WORKER_CONFIGURATION: Field = Field::new("presto.workerConfiguration"
 pub static WORKER_CONFIGURATION_SHA256: Field = Field::new("presto.workerConfigurationSha256", Kind::Text)
     .constraints(&[Constraint::Form(Format::Sha256)])
     .node_setting("configuration_sha256", WORKERS)
-    .parameter(Parameter::text("WorkerConfigurationSha256").fixed())
+    .parameter(Parameter::text("WorkerConfigurationSha256"))
     .doc(
         "SHA-256 of the archive at the `s3://` URI in `presto.workerConfiguration`, in hexadecimal. \
          Nodes reject a file that does not match. If unset, nodes check only files that the provider uploads.",
@@ -165,7 +165,7 @@ pub static BOOTSTRAP_SCRIPT: Field = Field::new("presto.bootstrapScript", Kind::
 pub static BOOTSTRAP_SCRIPT_SHA256: Field = Field::new("presto.bootstrapScriptSha256", Kind::Text)
     .constraints(&[Constraint::Form(Format::Sha256)])
     .node_setting("script_sha256", QUERY_NODES)
-    .parameter(Parameter::text("BootstrapScriptSha256").fixed())
+    .parameter(Parameter::text("BootstrapScriptSha256"))
     .doc(
         "SHA-256 of the script at the `s3://` URI in `presto.bootstrapScript`, in hexadecimal. \
          Nodes reject a file that does not match. If unset, nodes check only files that the provider uploads.",
@@ -184,7 +184,7 @@ pub static LICENSE_URI: Field = Field::new("presto.licenseUri", Kind::Text)
 pub static LICENSE_SHA256: Field = Field::new("presto.licenseSha256", Kind::Text)
     .constraints(&[Constraint::Form(Format::Sha256)])
     .node_setting("license_sha256", QUERY_NODES)
-    .parameter(Parameter::text("LicenseSha256").fixed())
+    .parameter(Parameter::text("LicenseSha256"))
     .doc(
         "SHA-256 of the file in `presto.licenseUri`, in hexadecimal. \
          Nodes reject a file that does not match. If unset, nodes do not check it.",
@@ -208,7 +208,7 @@ pub static EXCHANGE_URI: Field = Field::new("presto.exchangeUri", Kind::Text)
 pub static DISTRIBUTION: Field = Field::new("presto.distribution", Kind::Choice(&["trino", "prestodb", "prestosql"]))
     .node_setting("distribution", &[Role::Worker, Role::Coordinator, Role::Superset])
     .effect(Effect::Restart)
-    .parameter(Parameter::text("PrestoDistribution").fixed())
+    .parameter(Parameter::text("PrestoDistribution"))
     .doc(
         "The query engine: `trino`, `prestodb`, or `prestosql`, which needs `presto.packageUri`. A node fails its \
          boot if the package contains another one. If unset, nodes run Trino, or whatever that package contains.",
@@ -220,7 +220,7 @@ pub static RELEASE: Field = Field::new("presto.release", Kind::Text)
     .constraints(&[Constraint::Form(Format::PrestoDbRelease)])
     .node_setting("release", QUERY_NODES)
     .effect(Effect::Restart)
-    .parameter(Parameter::text("PrestoRelease").fixed())
+    .parameter(Parameter::text("PrestoRelease"))
     .doc(
         "PrestoDB release to install, if `presto.distribution` is `prestodb`. If unset, a new cluster gets 0.296, and \
          then keeps that release.",
@@ -297,7 +297,7 @@ const GUARDS: &[&str] = &{
 pub static DISABLED_GUARDS: Field = Field::new("presto.disabledGuards", Kind::Set)
     .constraints(&[Constraint::Items(0, GUARDS.len()), Constraint::Form(Format::OneOf(GUARDS))])
     .node_setting("disabled_guards", QUERY_NODES)
-    .parameter(Parameter::text("DisabledGuards").fixed().encoding(ParameterEncoding::CommaList))
+    .parameter(Parameter::text("DisabledGuards").encoding(ParameterEncoding::CommaList))
     .doc(
         "Guards against wrong results and lost data that nodes do without. A node fails its boot if it cannot add a \
          guard to the engine, as can happen with `presto.packageUri` or an untested release. Default: none.",
@@ -307,7 +307,7 @@ pub static DISABLED_GUARDS: Field = Field::new("presto.disabledGuards", Kind::Se
 /// `presto.checks`.
 pub static CHECKS: Field = Field::new("presto.checks", Kind::List)
     .constraints(&[Constraint::Items(0, 50), Constraint::Lines])
-    .parameter(Parameter::text("Checks").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("Checks").encoding(ParameterEncoding::Json))
     .doc(
         "Read-only queries that must pass on the new nodes of a blue/green update before clients reach them. A check \
          fails with an error, or with the single value `false` or `NULL`. See `ec2.rollingUpdate.strategy`. \

@@ -79,7 +79,7 @@ pub static DATA_BUCKETS: Field = Field::new("s3.dataBuckets", Kind::Set)
 pub static SERVER_SIDE_ENCRYPTION: Field = Field::new("s3.serverSideEncryption", Kind::Text)
     .constraints(&[Constraint::Form(Format::S3Encryption)])
     .node_setting("sse", DATA_NODES)
-    .parameter(Parameter::text("S3Encryption").fixed())
+    .parameter(Parameter::text("S3Encryption"))
     .doc(
         "Encryption that every write to S3 requests, for buckets whose policy demands it: `AES256` for keys that S3 \
          manages, or the ARN of a KMS key. A catalog's own setting wins. If unset, each bucket's default applies.",

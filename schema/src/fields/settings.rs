@@ -7,7 +7,7 @@ use crate::format::Format;
 pub static PROPERTIES: Field = Field::new("presto.properties", Kind::Map)
     .constraints(&[Constraint::Keys(Format::PropertyName)])
     .node_setting("config", QUERY_NODES)
-    .parameter(Parameter::text("ConfigOfNodes").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("ConfigOfNodes").encoding(ParameterEncoding::Json))
     .doc("Lines of `config.properties` for coordinators and workers, as in Trino's documentation. Default: none.")
     .example("{\"query.max-length\": \"2000000\"}");
 
@@ -15,7 +15,7 @@ pub static PROPERTIES: Field = Field::new("presto.properties", Kind::Map)
 pub static COORDINATOR_PROPERTIES: Field = Field::new("presto.coordinatorProperties", Kind::Map)
     .constraints(&[Constraint::Keys(Format::PropertyName)])
     .node_setting("role_config", COORDINATORS)
-    .parameter(Parameter::text("ConfigOfCoordinators").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("ConfigOfCoordinators").encoding(ParameterEncoding::Json))
     .doc("Properties for the coordinators only. They override `presto.properties`. Default: none.")
     .example("{\"query.max-history\": \"500\"}");
 
@@ -23,7 +23,7 @@ pub static COORDINATOR_PROPERTIES: Field = Field::new("presto.coordinatorPropert
 pub static WORKER_PROPERTIES: Field = Field::new("presto.workerProperties", Kind::Map)
     .constraints(&[Constraint::Keys(Format::PropertyName)])
     .node_setting("role_config", WORKERS)
-    .parameter(Parameter::text("ConfigOfWorkers").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("ConfigOfWorkers").encoding(ParameterEncoding::Json))
     .doc("Properties for the workers only. They override `presto.properties`. Default: none.")
     .example("{\"task.max-worker-threads\": \"8\"}");
 
@@ -31,7 +31,7 @@ pub static WORKER_PROPERTIES: Field = Field::new("presto.workerProperties", Kind
 pub static MAX_RUN_TIME: Field = Field::new("presto.limits.maxRunTime", Kind::Text)
     .constraints(&[Constraint::Form(Format::Duration)])
     .node_setting("max_seconds", COORDINATORS)
-    .parameter(Parameter::text("LimitSeconds").fixed().encoding(ParameterEncoding::Seconds))
+    .parameter(Parameter::text("LimitSeconds").encoding(ParameterEncoding::Seconds))
     .doc("Time after which Trino stops a query, including its time in a queue. Default: no limit.")
     .example("\"30m\"");
 
@@ -39,7 +39,7 @@ pub static MAX_RUN_TIME: Field = Field::new("presto.limits.maxRunTime", Kind::Te
 pub static MAX_MEMORY_GIB: Field = Field::new("presto.limits.maxMemoryGiB", Kind::Integer)
     .constraints(&[Constraint::Range(1, 100_000)])
     .node_setting("max_gib", COORDINATORS)
-    .parameter(Parameter::text("LimitGiB").fixed())
+    .parameter(Parameter::text("LimitGiB"))
     .doc("Memory in GiB, 1 to 100000, that one query may use on all workers together. Default: no limit.")
     .example("50");
 
@@ -66,7 +66,7 @@ const QUEUE: &[Field] = &[
 /// `presto.limits.queues`.
 pub static QUEUES: Field = Field::new("presto.limits.queues", Kind::Objects(QUEUE))
     .node_setting("queues", COORDINATORS)
-    .parameter(Parameter::text("LimitQueues").fixed().encoding(ParameterEncoding::Json))
+    .parameter(Parameter::text("LimitQueues").encoding(ParameterEncoding::Json))
     .doc("Limits of running and queued queries. The first entry that matches a user applies. Default: none.")
     .example("[{\"user\": \"dbt\", \"maxRunning\": 8}, {\"maxRunning\": 3, \"maxQueued\": 20}]");
 

@@ -45,8 +45,9 @@ pub static OWNER: Field = Field::new("stack.owner", Kind::Text)
 pub static TEMPLATE_VERSION: Field = Field::new("stack.templateVersion", Kind::Text)
     .effect(Effect::AsPreviewed)
     .doc(
-        "Version of the bundled template: a number, or `latest` for the newest version at the time you set it. \
-         If unset, a new stack gets the newest version and an existing stack keeps its version.",
+        "Set the current version of the bundled template, or `latest`, to upgrade an older stack. The stack's own \
+         version refuses every change that would upgrade it. If unset, any change but that of the number of workers \
+         upgrades the stack. A new stack always gets the current version.",
     )
     .example("\"latest\"");
 
@@ -292,9 +293,9 @@ pub static ASSET_BUCKET: Field = Field::new("stack.assetBucket", Kind::Text)
     .constraints(&[Constraint::Form(Format::BucketName)])
     .effect(Effect::Operational)
     .doc(
-        "Name of an existing S3 bucket for uploads. Required for local files and for custom templates over 51,200 \
-         bytes. If unset, a bundled template that is too large for a request is uploaded to the bucket of \
-         `alluxio.s3RootMount`.",
+        "Name of an existing S3 bucket in the cluster's region, for uploads. Required for local files, for custom \
+         templates over 51,200 bytes, with `s3.endpoint`, and with a root mount in another region. If unset, the \
+         bundled template is uploaded to the bucket of `alluxio.s3RootMount`.",
     )
     .example("\"my-bucket\"");
 

@@ -1,5 +1,5 @@
 //! Resource scopes for the IAM actions of CloudFormation and the nodes. An action is limited to resources with the
-//! cluster tag unless it is listed here. Source: Service Authorization Reference, read December 2026.
+//! cluster tag unless it is listed here. Source: Service Authorization Reference.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -105,7 +105,7 @@ pub const PARTS: [Part; 10] = [
         purpose: "logs, metrics, the node program",
         input: None,
         at: (1010, 566, 230, 216),
-        resources: &["NodeScript*", "LogGroup", "Dashboard", "*Missing"],
+        resources: &["PackedNodeScript*", "LogGroup", "Dashboard", "*Missing"],
     },
 ];
 

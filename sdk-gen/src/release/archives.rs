@@ -7,6 +7,7 @@ use std::io::{Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
+use chrono::{Datelike as _, Timelike as _};
 use flate2::{Compression, GzBuilder};
 use serde_json::json;
 use zip::write::SimpleFileOptions;
@@ -112,8 +113,9 @@ fn zipped(path: &PathBuf, members: &[Member], epoch: u64) -> Result<()> {
 
 /// Converts a Unix time to a zip timestamp. Those have no time zone, so releases use UTC.
 fn time(epoch: u64) -> Result<DateTime> {
-    let (date, second) = super::dates::civil(epoch);
-    let (year, month, day) = date;
-    let clock = (u8::try_from(second / 3600)?, u8::try_from(second / 60 % 60)?, u8::try_from(second % 60)?);
-    DateTime::from_date_and_time(year, month, day, clock.0, clock.1, clock.2).context("time out of range for a zip")
+    let time = chrono::DateTime::from_timestamp(epoch.try_into()?, 0).context("time out of range")?;
+    let [month, day, hour, minute, second] =
+        [time.month(), time.day(), time.hour(), time.minute(), time.second()].map(|part| part as u8);
+    DateTime::from_date_and_time(time.year().try_into()?, month, day, hour, minute, second)
+        .context("time out of range for a zip")
 }

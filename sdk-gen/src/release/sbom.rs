@@ -6,14 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result};
 use cargo_metadata::{CargoOpt, DependencyKind, Metadata, MetadataCommand, Package, PackageId, TargetKind};
+use chrono::{DateTime, SecondsFormat};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
+use super::VERSION;
 use super::compile::CRATE;
 use super::platform::Platform;
-use super::{VERSION, dates};
 use crate::artifact::root;
-use crate::node_script::hex;
 
 /// Returns the file name.
 pub fn file(platform: Platform) -> String {
@@ -111,15 +111,15 @@ fn licenses(package: &Package) -> Value {
 
 /// Derives a UUID from the content (version 8, the custom format of RFC 9562).
 fn uuid(content: &str) -> String {
-    let digest = hex(&Sha256::digest(content.as_bytes()));
+    let digest = hex::encode(Sha256::digest(content.as_bytes()));
     let part = |from: usize, to: usize| digest.get(from..to).unwrap_or_default();
     format!("{}-{}-8{}-a{}-{}", part(0, 8), part(8, 12), part(12, 15), part(15, 18), part(18, 30))
 }
 
 /// ISO 8601, UTC.
 fn timestamp(epoch: u64) -> String {
-    let ((year, month, day), second) = dates::civil(epoch);
-    format!("{year:04}-{month:02}-{day:02}T{:02}:{:02}:{:02}Z", second / 3600, second / 60 % 60, second % 60)
+    let time = DateTime::from_timestamp(epoch.cast_signed(), 0).unwrap_or_default();
+    time.to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
 #[cfg(test)]

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use starburst_core::template::VERSION;
 use starburst_tests::real::databases::{self, Kind};
 use starburst_tests::real::{Cluster, Program};
+use starburst_tests::support::released;
 
 use super::steps::{required_step, step};
 
@@ -22,7 +23,7 @@ use super::steps::{required_step, step};
 const MEMORY: u64 = 8;
 const LIMIT: Duration = Duration::from_secs(45 * 60);
 /// The last template version without the workarounds.
-const UNFIXED: &str = "6";
+const UNFIXED: u32 = 6;
 /// Open bugs that need Delta Lake, which the assembled archive of 483 lacks, or files from another engine.
 const WITHOUT_STATEMENT: [&str; 3] = ["31057", "31231", "31376"];
 /// Selects the statements and the tables in two buckets.
@@ -51,11 +52,11 @@ fn run(cluster: &Cluster, options: &[&str]) -> Result<()> {
 
 #[test(slow)]
 fn an_upgrade_corrects_the_answers() -> Result<()> {
-    let needs = || runner().map(drop);
+    let needs = || released::plugin(UNFIXED).and_then(|_| runner()).map(drop);
     super::on_real_nodes_with(MEMORY, needs, |base| {
-        let old = Program::readme()?.with("stack.templateVersion", UNFIXED);
+        let old = Program::readme()?;
         let cluster = &Cluster::new(base, inputs().into_iter().fold(old, |all, (path, value)| all.with(path, value)))?;
-        cluster.up_and_query(1)?;
+        cluster.with_released(UNFIXED, || cluster.up_and_query(1))?;
         step("unfixed", || run(cluster, &[&KNOWN[..], &["--unfixed"]].concat()));
         required_step("upgrade", || {
             cluster.set("stack.templateVersion", VERSION.to_string())?;

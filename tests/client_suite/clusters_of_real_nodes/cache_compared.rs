@@ -135,7 +135,7 @@ fn preloaded(cluster: &Cluster, bench: &Bench<'_>) -> Result<()> {
         for (work, format, name) in &tables {
             let mut answers = Vec::new();
             for way in rounds::shuffled(name, [Way::Tiered, Way::Plain]) {
-                let (rows, cost) = cost::of(cluster, &url, &rounds::read(*work, &way.table(format, name)))?;
+                let (rows, cost) = cost::measure(cluster, &url, &rounds::read(*work, &way.table(format, name)))?;
                 let run = if way == Way::Plain { Run::Cold } else { Run::Preloaded };
                 costs.entry((*work, *format, way, run)).or_default().push(cost);
                 answers.push(rows);

@@ -5,7 +5,7 @@ mod benchmark;
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Result, anyhow, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::{PREVIEW, UP};
 use serde_json::json;
@@ -95,28 +95,6 @@ fn forwarded_headers_have_no_effect(secured: &Secured) -> Result<()> {
         query_as(&["-k", "-H", "X-Trino-User: test", "-H", header], url, "SELECT 1", LIMIT)?;
     }
     Ok(())
-}
-
-#[test(slow)]
-fn new_queries_fail_with_version_4() -> Result<()> {
-    super::on_real_nodes(MEMORY, |base| {
-        let mut secured = prepared(base, Options::default(), 2, Mode::Embedded)?;
-        secured.usual = secured.usual.default_grace_period().with("stack.templateVersion", "4");
-        let [http, https] = up(&secured)?;
-        let (_long, short) = (start_long(&http, LONG_TIME)?, [http.start()?, https.start()?]);
-        secured.cluster.replace(&secured.cluster.world.holder(&secured.address()?))?;
-        // Version 4 denies queries over HTTPS after 50 seconds.
-        std::thread::sleep(Duration::from_secs(75));
-        for clients in short {
-            let seen = clients.stop()?;
-            println!("measured: version 4: {seen}");
-            for driver in ["Python", "Jdbc"] {
-                let error = seen.refused.iter().chain(&seen.failed).find(|error| error.starts_with(driver));
-                println!("{}", error.with_context(|| format!("no query of {driver} failed"))?);
-            }
-        }
-        secured.cluster.world.end().map(drop)
-    })
 }
 
 #[test(slow)]

@@ -7,8 +7,8 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed;
 use serde_json::{Value, json};
-use starburst_core::template::NEWEST;
 use starburst_core::template::document::mentioned;
+use starburst_core::template::is_node_script;
 use starburst_tests::real::databases::{self, Database, Kind};
 use starburst_tests::real::{self, RealWorld, Wait, thrift};
 
@@ -24,7 +24,7 @@ fn template() -> Result<String> {
     template["Outputs"] = json!({});
     let resources = template["Resources"].as_object_mut().context("the template has resources")?;
     let mut kept = BTreeSet::new();
-    let mut named = NEWEST.script_pieces();
+    let mut named = Vec::from_iter(resources.keys().filter(|id| is_node_script(id)).cloned());
     named.push("Metastore".to_owned());
     while let Some(name) = named.pop() {
         let Some(resource) = resources.get(&name).filter(|_| !kept.contains(&name)) else { continue };

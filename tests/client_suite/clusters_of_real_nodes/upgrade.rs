@@ -1,5 +1,8 @@
-//! A cluster of a released template version under queries: an upgrade that fails and rolls back, then one that succeeds.
+//! Upgrades of clusters that the released plugins created.
 
+mod data;
+
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
@@ -7,18 +10,28 @@ use fake_aws::seed;
 use real_clients::HaProxy;
 use starburst_core::template::VERSION;
 use starburst_tests::real::load::Load;
-use starburst_tests::real::{Cluster, Options, Wait};
+use starburst_tests::real::{Cluster, Options, Program, Wait};
+use starburst_tests::support::released;
 
 use super::ports;
-use super::speed;
 
 const MEMORY: u64 = 7;
 /// Versions 3 and 4 have no `presto.workerProperties`.
 const SHORT_GRACE: &str = "[[ $1 == coordinator ]] || echo shutdown.grace-period=10s >>config.properties\n";
-/// A command that succeeds only on nodes of version 6.
+/// A command that succeeds only on nodes of version 5 and later.
+const SORTS_JARS: &str = "test -d /opt/starburst/starburst_node/relay";
+/// A command that succeeds only on nodes of version 6 and later.
 const IS_NEW: &str = "test -e /opt/starburst/starburst_node/proxy/client_path.py";
 /// New queries fail while the only coordinator is replaced. An outage of several boots means that the update has stalled.
 const STALL: Duration = Duration::from_secs(300);
+
+/// Returns a program that works with every template version from 3 on. `script` ends its bootstrap script.
+fn program(base: &Path, script: &str) -> Result<Program> {
+    // Nodes before version 5 boot with only one order of Alluxio's jars.
+    let script = format!("if ! {SORTS_JARS}; then\n{}fi\n{script}", super::alluxio_jars::putting_first("server"));
+    let program = Program::readme()?.with("network.securityGroupIds", [fake_aws::seed::SECURITY_GROUP]);
+    program.default_grace_period().script(base, &script)
+}
 
 fn are_new(cluster: &Cluster) -> Vec<bool> {
     cluster.nodes("").iter().map(|id| cluster.world.on(id, "bash", &["-c", IS_NEW]).is_ok()).collect()
@@ -54,14 +67,14 @@ fn the_watch_comes_back(cluster: &Cluster) -> Result<()> {
     }
 }
 
-fn no_accepted_query_fails(version: &str, haproxy: HaProxy) -> Result<()> {
-    let needs = || haproxy.folder().map(drop);
+fn no_accepted_query_fails(version: u32, haproxy: HaProxy) -> Result<()> {
+    let needs = || released::plugin(version).and_then(|_| haproxy.folder()).map(drop);
     super::on_real_nodes_with(MEMORY, needs, |base| {
         // New workers fail until an object exists. By then the coordinator is new.
         let fails = format!("[[ $1 == coordinator ]] || ! {IS_NEW} || aws s3 cp s3://analytics-data/alluxio/fixed -\n");
-        let program = speed::program(base, &format!("{SHORT_GRACE}{fails}"))?.with("stack.templateVersion", version);
+        let program = program(base, &format!("{SHORT_GRACE}{fails}"))?;
         let cluster = Cluster::with(base, Options { haproxy, ..Options::default() }, program)?;
-        cluster.up_and_query(1)?;
+        cluster.with_released(version, || cluster.up_and_query(1))?;
         let seen = Load::of_new_table(&cluster)?.during(|| roll_back_then_upgrade(&cluster))?;
         cluster.say(&seen.to_string());
         the_watch_comes_back(&cluster)?;
@@ -73,15 +86,15 @@ fn no_accepted_query_fails(version: &str, haproxy: HaProxy) -> Result<()> {
 
 #[test(slow)]
 fn no_accepted_query_fails_in_an_upgrade_or_its_rollback() -> Result<()> {
-    no_accepted_query_fails("4", HaProxy::Current)
+    no_accepted_query_fails(4, HaProxy::Current)
 }
 
 #[test(slow)]
 fn no_accepted_query_fails_from_version_3() -> Result<()> {
-    no_accepted_query_fails("3", HaProxy::Current)
+    no_accepted_query_fails(3, HaProxy::Current)
 }
 
 #[test(slow)]
 fn from_version_5_on_haproxy_2_6() -> Result<()> {
-    no_accepted_query_fails("5", HaProxy::Old)
+    no_accepted_query_fails(5, HaProxy::Old)
 }

@@ -11,7 +11,7 @@ use std::process::{Command, Output};
 use anyhow::{Context, Result, ensure};
 use real_clients::place;
 use serde_json::Value;
-use starburst_core::template::{NEWEST, VERSION, document};
+use starburst_core::template::{BODY, JSON, VERSION, document};
 use tempfile::TempDir;
 
 const START: &str = "exec bash node.sh boot";
@@ -77,25 +77,16 @@ fn program(folder: &Path, name: &str, body: &str) -> Result<()> {
     place::make_executable(&file)
 }
 
-/// Returns the metadata of each resource of a template that has some, with its parameters filled in.
-fn metadata(body: &str, parameters: &BTreeMap<String, String>) -> Result<Metadata> {
+/// Returns the metadata of each resource of a template that has some.
+fn metadata(body: &str) -> Result<Metadata> {
     let template = document::tree(body).map_err(anyhow::Error::msg)?;
-    let mut all = Metadata::new();
-    for (id, resource) in template["Resources"].as_object().context("resources")? {
-        let Some(mut metadata) = resource.get("Metadata").cloned() else { continue };
-        if let Some(parts) = metadata["Node"]["Fn::Join"][1].as_array() {
-            let parts = parts.iter().filter_map(|part| parameters.get(part["Ref"].as_str()?).cloned());
-            metadata["Node"] = parts.collect::<String>().into();
-        }
-        all.insert(id.clone(), metadata);
-    }
-    Ok(all)
+    let resources = template["Resources"].as_object().context("resources")?.iter();
+    Ok(resources.filter_map(|(id, resource)| Some((id.clone(), resource.get("Metadata")?.clone()))).collect())
 }
 
-/// Returns the metadata of the readable template and of the packed one that is sent in requests.
+/// Returns the metadata of the readable template and of the packed one that the plugin uploads.
 fn both_forms() -> Result<[Metadata; 2]> {
-    let request = NEWEST.for_request(&BTreeMap::new(), &Value::Null);
-    Ok([metadata(NEWEST.body, &BTreeMap::new())?, metadata(&request.body, &request.parameters)?])
+    Ok([metadata(BODY)?, metadata(JSON)?])
 }
 
 /// Returns the script that writes the node program and starts it.

@@ -6,6 +6,7 @@ use serde_json::{Value as Json, json};
 use starburst_tests::support::deployment::Program;
 use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, created};
+use starburst_tests::support::released::Scenario;
 use tempfile::TempDir;
 
 use super::Aws;
@@ -13,6 +14,10 @@ use super::Aws;
 async fn cluster(program: &Program) -> Result<Aws> {
     let bench = Bench::new().await?;
     created(&bench, &program.inputs).await?;
+    serving(&bench).await
+}
+
+async fn serving(bench: &Bench) -> Result<Aws> {
     Ok(Aws {
         server: fake_aws::serve(bench.simulator.clone()).await?,
         world: bench.simulator.clone(),
@@ -134,13 +139,14 @@ async fn list_works_without_the_nodes_reports() -> Result<()> {
 
 #[test(flavor = "multi_thread")]
 async fn status_names_the_wrong_answers_of_an_older_template() -> Result<()> {
-    let program = Program::default().with("catalogs.lake.iceberg.metastore", "glue");
-    for (version, is_old) in [("6", true), ("7", false)] {
-        let aws = cluster(&program.with("stack.templateVersion", version)).await?;
+    let old = Bench::new().await?;
+    old.replay(6, Scenario::Full)?;
+    let new = cluster(&Program::default().with("catalogs.lake.iceberg.metastore", "glue")).await?;
+    for (aws, is_old) in [(serving(&old).await?, true), (new, false)] {
         let shown = aws.run(&["status", STACK, "--check"]).await?.success()?.stdout;
         let words = ["caches confuse", "count(DISTINCT)", "another table's folder", "set stack.templateVersion to 7"];
         assert_eq!(words.map(|word| shown.contains(word)), [is_old; 4], "{shown}");
-        ensure!(shown.contains("Trino 483") && !shown.contains("DROP COLUMN"), "{shown}");
+        ensure!(shown.contains("Trino 483") && !shown.contains("Delta"), "{shown}");
     }
     Ok(())
 }

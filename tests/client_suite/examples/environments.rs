@@ -58,7 +58,7 @@ fn beside_each_other() -> Result<()> {
     let touched = mutations(&backend)?;
     for name in ["analytics-dev-cluster", "analytics-prod-cluster"] {
         ensure!(backend.stack(name)?.is_some(), "there is no {name}");
-        let made = touched.iter().filter(|(action, stack)| action == "CreateStack" && stack == name).count();
+        let made = touched.iter().filter(|(action, stack)| action == "ExecuteChangeSet" && stack == name).count();
         assert_eq!(made, 1, "{touched:?}");
     }
     let world = backend.world().context("the model")?;

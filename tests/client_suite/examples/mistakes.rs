@@ -64,7 +64,8 @@ fn in_the_private_subnet_example() -> Result<()> {
 
 #[test]
 fn in_the_s3_compatible_example() -> Result<()> {
-    let config = [("subnetId", seed::PUBLIC_SUBNET), ("endpoint", "store.example.com:9000")];
+    let config =
+        [("subnetId", seed::PUBLIC_SUBNET), ("endpoint", "store.example.com:9000"), ("assetBucket", seed::BUCKET)];
     let secrets = [("accessKey", "AKIAEXAMPLEOFASTORE0"), ("secretKey", "never-shown")];
     or_skip(pulumi("s3-compatible", &config, &secrets))
 }

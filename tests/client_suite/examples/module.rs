@@ -111,11 +111,7 @@ fn catalogs_and_the_login_turn_on_and_off() -> Result<()> {
 fn upgrades_and_patches_are_blue_green() -> Result<()> {
     with_each_client(|backend, project| {
         let world = backend.world().context("the simulator")?;
-        assert_eq!(apply(project, "trino_version = 476\ntemplate_version = 4")?.1["template_version"], 4);
-        assert_eq!(
-            apply(project, "trino_version = 476\ntemplate_version = 6\ncache_mode = \"tiered\"")?.1["template_version"],
-            6
-        );
+        apply(project, "trino_version = 476")?;
         publish_image(world, NEWER_IMAGE);
 
         let upgrade = "trino_version = 483\nblue_green = true\nblue_green_checks = [\"SELECT 1\"]";

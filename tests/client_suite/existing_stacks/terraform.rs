@@ -93,7 +93,7 @@ async fn move_from_aws_provider_gives_an_empty_plan() -> Result<()> {
         bench.simulator.clear_calls();
         let planned = bench.plan(&config).await?;
         assert_eq!(planned.action, Action::NoOp, "{shape}: {:?}", planned.changes);
-        let touching = |action: &str| ["UpdateStack", "DeleteStack"].contains(&action);
+        let touching = |action: &str| ["UpdateStack", "DeleteStack", "ExecuteChangeSet"].contains(&action);
         ensure!(!bench.simulator.calls().iter().any(|call| touching(&call.action)), "{shape} was touched");
     }
     Ok(())

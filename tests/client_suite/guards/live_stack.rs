@@ -144,7 +144,7 @@ fn guard_runs_again_after_a_concurrent_update() -> Result<()> {
         Outside { simulator: &simulator }.start_update(&LARGER, json!({}))?;
         simulator.clear_calls();
         cluster.client.apply(&next)?.refused("SB3019")?;
-        ensure!(simulator.calls().iter().all(|call| call.action != "UpdateStack" || call.outcome != "ok"));
+        ensure!(simulator.calls().iter().all(|call| call.action != "ExecuteChangeSet" || call.outcome != "ok"));
         Ok(())
     })
 }

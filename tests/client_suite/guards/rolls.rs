@@ -152,13 +152,3 @@ fn conflict_after_a_prepared_rollback_fails_immediately() -> Result<()> {
         cluster.client.apply(&larger(&restarted))?.refused("UPDATE_IN_PROGRESS")?.lacks("waiting until").map(drop)
     })
 }
-
-#[test]
-fn an_old_template_gets_a_warning() -> Result<()> {
-    let program = Program::default()
-        .with("stack.templateVersion", "4")
-        .with("network.securityGroupIds", json!([seed::SECURITY_GROUP]));
-    with_cluster(&Tool::BENCHES, &program, |cluster| {
-        cluster.apply(&larger(&program))?.shows("a rollback can terminate healthy workers").map(drop)
-    })
-}

@@ -34,7 +34,7 @@ fn life(client: Client) -> Result<()> {
     let files = [("main.tf", module.as_str())];
     let project = TerraformProject::new(ProjectOptions { env: backend.env(), ..ProjectOptions::new(client, &files) })?;
     project.apply(&[])?.success()?;
-    assert_eq!(count(&backend, "CreateStack")?, 2, "for_each");
+    assert_eq!(count(&backend, "ExecuteChangeSet")?, 2, "for_each");
     assert_eq!(project.planned()?, Planned::Empty);
 
     // A rename, an ignored count change and a failing check produce a warning, but no update.
@@ -44,7 +44,7 @@ fn life(client: Client) -> Result<()> {
     ensure!(plan.text().contains("has moved to"), "{}", plan.text());
     ensure!(plan.text().contains("ninety-nine workers are wanted"), "the check says nothing: {}", plan.text());
     project.apply(&[])?.success()?;
-    assert_eq!(count(&backend, "UpdateStack")?, 0, "moved and ignore_changes");
+    assert_eq!(count(&backend, "ExecuteChangeSet")?, 2, "moved and ignore_changes");
 
     // Remove the clusters from the program, but keep them in AWS.
     let kept =

@@ -8,8 +8,7 @@ use aws_sdk_cloudformation::error::ProvideErrorMetadata as _;
 use aws_sdk_cloudformation::types::ResourceSignalStatus;
 use futures_util::future::LocalBoxFuture;
 use serde_json::{Value, json};
-use starburst_core::template::{self, LARGEST_PIECE, NEWEST};
-use starburst_schema::MAX_PARAMETER_BYTES;
+use starburst_core::template::{self, NODE_SCRIPT, PACKED, VERSION};
 
 use super::account::TIMEOUT;
 pub use super::probe::Site;
@@ -173,25 +172,15 @@ pub static ASSUMPTIONS: [Assumption; 18] = [
 
 async fn script(site: &Site<'_>, name: &str) -> Observation {
     // The real text has its own mix of characters, such as the `{{` that also starts a dynamic reference.
-    let piece = |id: &String| template::tree()["Resources"][id]["Metadata"]["Node"].as_str();
-    let text: String =
-        NEWEST.script_pieces().iter().filter_map(piece).flat_map(str::chars).take(LARGEST_PIECE).collect();
-    let parts = text.as_bytes().chunks(MAX_PARAMETER_BYTES).enumerate();
-    let parts: Vec<_> =
-        parts.map(|(at, part)| (format!("Part{at}"), String::from_utf8_lossy(part).into_owned())).collect();
-    let declared: Value = parts.iter().map(|(name, _)| (name.clone(), json!({ "Type": "String" }))).collect();
-    let joined: Vec<Value> = parts.iter().map(|(name, _)| json!({ "Ref": name })).collect();
-    let handle =
-        |node: Value| json!({ "Type": "AWS::CloudFormation::WaitConditionHandle", "Metadata": { "Node": node } });
-    let template =
-        json!({ "Parameters": declared, "Resources": { "Script": handle(json!({ "Fn::Join": ["", joined] })) } });
-    let stack = site.account.create(name, &template, &parts).await?;
+    let piece = &template::tree()["Resources"][format!("{PACKED}{NODE_SCRIPT}{VERSION}A")];
+    let text = piece["Metadata"]["Node"].as_str().unwrap_or_default();
+    let stack = site.account.create(name, &json!({ "Resources": { "Script": piece } }), &[]).await?;
     let call = site.account.stacks.describe_stack_resource().stack_name(&stack).logical_resource_id("Script");
     let metadata = call.send().await?.stack_resource_detail.and_then(|detail| detail.metadata).unwrap_or_default();
     let metadata: Value = serde_json::from_str(&metadata).unwrap_or_default();
     let back = metadata["Node"].as_str().unwrap_or_default();
     let same = text.chars().zip(back.chars()).take_while(|(sent, got)| sent == got).count();
-    let literal = json!({ "Resources": { "Script": handle(json!(text)), "Other": handle(json!("")) } });
+    let literal = json!({ "Resources": { "Script": piece, "Other": { "Type": piece["Type"] } } });
     let status = site.account.update(&stack, &literal).await?;
     let seen = format!("the first {same} of {} characters were returned unchanged; the update: {status}", text.len());
     Ok((back == text && status == "UPDATE_COMPLETE", seen))

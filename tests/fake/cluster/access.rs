@@ -9,7 +9,7 @@ const LIST: &str = "AccessList";
 
 /// Tags an active coordinator with the current revision, if the stack has an access list.
 pub fn take(w: &mut State, place: &AccountRegion, stack: &str, id: &str) {
-    if super::of(w, stack).nodes.get(id).is_none_or(|node| node.stage != Stage::Active) {
+    if super::of_stack(w, stack).nodes.get(id).is_none_or(|node| node.stage != Stage::Active) {
         return;
     }
     let Some(secret) = w.stack(stack).and_then(|s| s.resources.get(LIST)).map(|r| r.physical.clone()) else { return };

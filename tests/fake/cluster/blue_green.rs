@@ -1,6 +1,6 @@
 //! The nodes' part of a blue/green update: checks, the handover, and deleting the groups of another generation.
 
-use super::{Role, Stage, nodes, of, queries};
+use super::{Role, Stage, nodes, of_stack, queries};
 use crate::groups::Group;
 use crate::services::autoscaling;
 use crate::state::{AccountRegion, State};
@@ -19,7 +19,7 @@ pub fn generation(group: &str) -> u32 {
 /// Returns why the checks fail, if the stack has any and this group's generation is not serving yet.
 pub fn failed_check(w: &mut State, stack: &str, group: &str) -> Option<String> {
     let has_checks = w.stack(stack)?.resources.get("LogGroup")?.metadata["Checks"].as_str()?.len() > "[]".len();
-    let fails = has_checks && generation(group) > of(w, stack).serving && !w.settings.check_problem.is_empty();
+    let fails = has_checks && generation(group) > of_stack(w, stack).serving && !w.settings.check_problem.is_empty();
     fails.then(|| format!("presto.checks[0]: {}", w.settings.check_problem))
 }
 
@@ -44,12 +44,12 @@ fn poll(w: &mut State, stack: &str, group: &str) -> Option<()> {
         return None;
     }
     let is_final = is_current && (status.starts_with("UPDATE_COMPLETE") || status == "UPDATE_ROLLBACK_COMPLETE");
-    let Some(successor) = of(w, stack).coordinator_of(new).cloned().filter(|_| is_final) else { return Some(()) };
+    let Some(successor) = of_stack(w, stack).coordinator_of(new).cloned().filter(|_| is_final) else { return Some(()) };
     if let Some(failure) = failed_check(w, stack, group) {
         nodes::status(w, &place, &successor, &failure);
         return Some(());
     }
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     if cluster.serving < new {
         (cluster.serving, cluster.forwards_since) = (new, now);
     }

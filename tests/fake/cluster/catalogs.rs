@@ -33,7 +33,7 @@ pub(super) fn coordinators(w: &mut State, place: &AccountRegion, stack: &str) ->
 
 /// Returns the short digest by which a coordinator's tag names a list.
 pub(super) fn digest(list: &str) -> String {
-    Sha256::digest(list.as_bytes()).iter().take(4).map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(&Sha256::digest(list.as_bytes())[..4])
 }
 
 /// Returns a stack's catalog list. Without the secret, the list is in the user data, and only nodes of template version
@@ -49,7 +49,7 @@ fn list(w: &mut State, place: &AccountRegion, stack: &str) -> Option<String> {
 
 /// Tags an active coordinator with the digest of the catalog list, if the stack has one.
 pub fn take(w: &mut State, place: &AccountRegion, stack: &str, id: &str) {
-    if super::of(w, stack).nodes.get(id).is_none_or(|node| node.stage != Stage::Active) {
+    if super::of_stack(w, stack).nodes.get(id).is_none_or(|node| node.stage != Stage::Active) {
         return;
     }
     let Some(list) = list(w, place, stack) else { return };

@@ -1,7 +1,7 @@
 //! Drains a node that its group terminates. Simulates the slow case, in which Trino exits on its own. The hook's
 //! metadata, `SECONDS terminate|fail`, sets the timeout and the action on timeout.
 
-use super::{Order, Role, Stage, home, nodes, of, queries, watch};
+use super::{Order, Role, Stage, home, nodes, of_stack, queries, watch};
 use crate::groups::{self, group};
 use crate::state::{AccountRegion, State};
 
@@ -22,7 +22,7 @@ fn terms(w: &mut State, place: &AccountRegion, name: &str, id: &str) -> Option<(
 pub fn start_if_held(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
     let (Some((stack, _)), Some((hook, limit, _))) = (home(w, place, name), terms(w, place, name, id)) else { return };
     let (now, grace) = (w.now, w.durations.drain);
-    let cluster = of(w, &stack);
+    let cluster = of_stack(w, &stack);
     let (all, own) = (queries::in_flight(cluster), queries::left(cluster, id));
     let Some(node) = cluster.nodes.get_mut(id) else { return };
     match node.stage {
@@ -58,7 +58,7 @@ fn poll(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
         return;
     };
     let now = w.now;
-    let cluster = of(w, &stack);
+    let cluster = of_stack(w, &stack);
     let left = queries::left(cluster, id);
     let Some(node) = cluster.nodes.get(id) else { return };
     let over = left == 0 && now >= node.quiet;
@@ -73,7 +73,7 @@ fn poll(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
         nodes::status(w, place, id, "drained");
     } else {
         nodes::status(w, place, id, &format!("not drained within {limit} seconds"));
-        queries::mark_cut_off(of(w, &stack), id);
+        queries::mark_cut_off(of_stack(w, &stack), id);
         if policy == "fail" {
             nodes::signal(w, place, name, id, false);
         }
@@ -84,7 +84,7 @@ fn poll(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
     }
     let (p, n, i) = (place.clone(), name.to_owned(), id.to_owned());
     w.after(w.durations.decommission, move |w| {
-        let cluster = of(w, &stack);
+        let cluster = of_stack(w, &stack);
         if let Some(node) = cluster.nodes.get_mut(&i) {
             node.in_alluxio = false;
             let dropped = std::mem::take(&mut node.blocks).len();

@@ -152,7 +152,7 @@ impl Cluster {
 }
 
 /// Returns the cluster of a stack, creating it on first use.
-pub fn of<'a>(w: &'a mut State, stack: &str) -> &'a mut Cluster {
+pub fn of_stack<'a>(w: &'a mut State, stack: &str) -> &'a mut Cluster {
     let State { clusters, ids, .. } = w;
     clusters.entry(stack.to_owned()).or_insert_with(|| Cluster { random: ids.number(), ..Cluster::default() })
 }

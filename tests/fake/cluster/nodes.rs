@@ -1,6 +1,6 @@
 //! A node from boot to termination: the status tag, the coordinators' slots, registration in Trino and Alluxio.
 
-use super::{Node, Role, Stage, blue_green, catalogs, drain, home, of, queries, watch};
+use super::{Node, Role, Stage, blue_green, catalogs, drain, home, of_stack, queries, watch};
 use crate::faults::NodeFate;
 use crate::groups::{Group, group, signals};
 use crate::intrinsics::text;
@@ -43,7 +43,7 @@ pub fn begins(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
     };
     let user_data = w.region(place).ec2("instance", id).map(|instance| text(&instance["userData"])).unwrap_or_default();
     let settings = STANDARD.decode(user_data).unwrap_or_default();
-    let cluster = of(w, &stack);
+    let cluster = of_stack(w, &stack);
     if role == Role::Coordinator {
         cluster.tolerates_faults = String::from_utf8_lossy(&settings).contains("\nexchange=s3://");
     }
@@ -69,7 +69,7 @@ pub fn started(w: &mut State, place: &AccountRegion, name: &str, id: &str, fate:
 
 fn broken(w: &mut State, place: &AccountRegion, name: &str, id: &str, why: &str) {
     let Some((stack, _)) = home(w, place, name) else { return };
-    if let Some(node) = of(w, &stack).nodes.get_mut(id) {
+    if let Some(node) = of_stack(w, &stack).nodes.get_mut(id) {
         node.stage = Stage::Broken;
     }
     status(w, place, id, &format!("boot failed: {why}"));
@@ -91,7 +91,7 @@ fn join(w: &mut State, place: &AccountRegion, name: &str, id: &str, tries: u32) 
     if let Some(failure) = blue_green::failed_check(w, &stack, name).filter(|_| role == Role::Worker) {
         return broken(w, place, name, id, &format!("checking: {failure}"));
     }
-    let (cluster, generation) = (of(w, &stack), blue_green::generation(name));
+    let (cluster, generation) = (of_stack(w, &stack), blue_green::generation(name));
     let has_same_slots = |node: &Node| blue_green::generation(&node.group) % 2 == generation % 2;
     let taken = cluster.nodes.values().filter(|n| n.slot && has_same_slots(n)).count() + cluster.leaving_slots;
     let known = cluster.coordinator_of(generation).is_some() || !coordinators;
@@ -146,7 +146,7 @@ pub fn signal(w: &mut State, place: &AccountRegion, name: &str, id: &str, succes
 /// Removes a node and its work when its instance terminates.
 pub fn ends(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
     let Some((stack, _)) = home(w, place, name) else { return };
-    let cluster = of(w, &stack);
+    let cluster = of_stack(w, &stack);
     let Some(node) = cluster.nodes.remove(id) else { return };
     cluster.leaving_slots += usize::from(node.slot);
     cluster.report.dropped_blocks += node.blocks.len();
@@ -155,7 +155,7 @@ pub fn ends(w: &mut State, place: &AccountRegion, name: &str, id: &str) {
     if node.slot {
         // The interface is free when the instance is gone.
         w.after(w.durations.instance_termination, move |w| {
-            let cluster = of(w, &stack);
+            let cluster = of_stack(w, &stack);
             cluster.leaving_slots = cluster.leaving_slots.saturating_sub(1);
         });
     }

@@ -22,7 +22,7 @@ pub fn start(w: &mut State, place: &AccountRegion, stack: &str) {
         w.after(done * w.settings.preload_millis, move |w| {
             let nodes = coordinators(w, &place, &stack);
             let is_active =
-                |id: &String| super::of(w, &stack).nodes.get(id).is_some_and(|node| node.stage == Stage::Active);
+                |id: &String| super::of_stack(w, &stack).nodes.get(id).is_some_and(|node| node.stage == Stage::Active);
             if let Some(id) = nodes.into_iter().find(is_active) {
                 compute::set_tag(w, &place, &id, "starburst:preload", &report);
             }

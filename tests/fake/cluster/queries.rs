@@ -1,6 +1,6 @@
 //! Query load. The splits of a query run on workers in waves, until the query finishes or loses a node that it needs.
 
-use super::{Cluster, of};
+use super::{Cluster, of_stack};
 use crate::state::State;
 use crate::time::Timestamp;
 use std::collections::BTreeMap;
@@ -97,7 +97,7 @@ fn needs(q: &Query, id: &str) -> bool {
 
 /// Starts or ends the load of a stack's cluster.
 pub fn load(w: &mut State, stack: &str, load: Option<Load>) {
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     cluster.load = load;
     cluster.generation += 1;
     let generation = cluster.generation;
@@ -105,7 +105,7 @@ pub fn load(w: &mut State, stack: &str, load: Option<Load>) {
 }
 
 fn arrival(w: &mut State, stack: &str, generation: u64) {
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     let Some(load) = cluster.load.clone().filter(|_| cluster.generation == generation) else { return };
     begin(w, stack, load.waves);
     let stack = stack.to_owned();
@@ -114,14 +114,14 @@ fn arrival(w: &mut State, stack: &str, generation: u64) {
 
 /// Sets the clients. Running queries continue.
 pub fn clients(w: &mut State, stack: &str, clients: Option<Clients>) {
-    of(w, stack).clients = clients;
+    of_stack(w, stack).clients = clients;
     ask(w, stack);
 }
 
 /// Submits a query for each idle client, and retries if no coordinator accepts it.
 fn ask(w: &mut State, stack: &str) {
     loop {
-        let cluster = of(w, stack);
+        let cluster = of_stack(w, stack);
         let Some(clients) = &cluster.clients else { return };
         if in_flight(cluster) >= clients.count {
             return;
@@ -144,7 +144,7 @@ fn spread(w: &mut State, stack: &str, number: usize, clients: &Clients) {
 /// Assigns `splits` splits to the least loaded workers.
 fn place(w: &mut State, stack: &str, number: usize, threads: usize, splits: usize, (shortest, longest): (i64, i64)) {
     for _ in 0..splits {
-        let cluster = of(w, stack);
+        let cluster = of_stack(w, stack);
         let load = |id: &String| cluster.nodes.get(id).map_or(0, |node| node.at_work + node.waiting.len());
         let Some(worker) = cluster.workers_for(number).into_iter().min_by_key(load) else { return };
         let span = u64::try_from(longest - shortest).unwrap_or(0) + 1;
@@ -164,14 +164,14 @@ fn place(w: &mut State, stack: &str, number: usize, threads: usize, splits: usiz
 /// Runs a split on a thread, and then the next one in the worker's queue.
 fn work(w: &mut State, stack: &str, worker: &str, (number, split, ms): (usize, u64, i64)) {
     let now = w.now;
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     if let Some(node) = cluster.nodes.get_mut(worker) {
         node.at_work += 1;
     }
     cluster.queries[number].since.insert(split, now);
     let (stack, worker) = (stack.to_owned(), worker.to_owned());
     w.after(ms, move |w| {
-        let cluster = of(w, &stack);
+        let cluster = of_stack(w, &stack);
         let next = cluster.nodes.get_mut(&worker).and_then(|node| {
             node.at_work -= 1;
             node.waiting.pop_front()
@@ -194,7 +194,7 @@ fn work(w: &mut State, stack: &str, worker: &str, (number, split, ms): (usize, u
 /// Adds a query and returns its number.
 fn begin(w: &mut State, stack: &str, waves: usize) -> usize {
     let now = w.now;
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     let coordinator = cluster.coordinator().cloned();
     let refused = coordinator.is_none();
     cluster.queries.push(Query {
@@ -220,7 +220,7 @@ fn begin(w: &mut State, stack: &str, waves: usize) -> usize {
 /// Puts the splits of the next wave on active workers; a worker that caches the block is preferred.
 fn wave(w: &mut State, stack: &str, number: usize) {
     let now = w.now;
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     let (load, tolerates_faults) = (cluster.load.clone().unwrap_or_default(), cluster.tolerates_faults);
     let workers = cluster.workers_for(number);
     let Some(query) = cluster.queries.get_mut(number).filter(|q| q.outcome == Outcome::Running) else { return };
@@ -276,7 +276,7 @@ fn wave(w: &mut State, stack: &str, number: usize) {
 fn finish_later(w: &mut State, stack: &str, number: usize, split: u64, ms: i64) {
     let stack = stack.to_owned();
     w.after(ms, move |w| {
-        let query = of(w, &stack).queries.get_mut(number).filter(|q| q.outcome == Outcome::Running);
+        let query = of_stack(w, &stack).queries.get_mut(number).filter(|q| q.outcome == Outcome::Running);
         let Some(query) = query else { return };
         if query.running.remove(&split).is_some() && query.running.is_empty() {
             wave(w, &stack, number);
@@ -286,11 +286,11 @@ fn finish_later(w: &mut State, stack: &str, number: usize, split: u64, ms: i64) 
 
 /// Starts a query with one endless split on this worker. Returns false if the worker is not active.
 pub fn endless(w: &mut State, stack: &str, worker: &str) -> bool {
-    if !of(w, stack).workers().iter().any(|id| id == worker) {
+    if !of_stack(w, stack).workers().iter().any(|id| id == worker) {
         return false;
     }
     let now = w.now;
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     let split = cluster.report.splits;
     cluster.report.splits += 1;
     let Some(coordinator) = cluster.coordinator().cloned() else { return false };
@@ -324,13 +324,13 @@ pub fn mark_cut_off(cluster: &mut Cluster, id: &str) {
 /// Fails the queries that needed a lost node. With fault-tolerant execution, a worker's tasks are retried instead.
 pub fn lost(w: &mut State, stack: &str, id: &str) {
     let now = w.now;
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     if cluster.tolerates_faults && !cluster.queries.iter().any(|query| query.coordinator == id) {
         let numbers: Vec<usize> = (0..cluster.queries.len()).filter(|at| needs(&cluster.queries[*at], id)).collect();
         numbers.into_iter().for_each(|number| repeat(w, stack, number, id));
         return ask(w, stack);
     }
-    for query in of(w, stack).queries.iter_mut().filter(|q| needs(q, id)) {
+    for query in of_stack(w, stack).queries.iter_mut().filter(|q| needs(q, id)) {
         query.end = Some(now);
         query.outcome = match &query.cut_off_by {
             Some(node) if node == id => Outcome::CutOff(id.to_owned()),
@@ -343,16 +343,16 @@ pub fn lost(w: &mut State, stack: &str, id: &str) {
 
 /// Runs the splits that a query had on a lost worker again.
 fn repeat(w: &mut State, stack: &str, number: usize, id: &str) {
-    let cluster = of(w, stack);
+    let cluster = of_stack(w, stack);
     let (clients, load) = (cluster.clients.clone(), cluster.load.clone().unwrap_or_default());
     let query = &mut cluster.queries[number];
     let before = query.running.len();
     query.running.retain(|_, worker| worker != id);
     let (running, lost) = (query.running.clone(), before - query.running.len());
     query.since.retain(|split, _| running.contains_key(split));
-    if of(w, stack).workers_for(number).is_empty() {
+    if of_stack(w, stack).workers_for(number).is_empty() {
         // The whole wave waits for a worker.
-        let query = &mut of(w, stack).queries[number];
+        let query = &mut of_stack(w, stack).queries[number];
         query.running.clear();
         query.since.clear();
         query.waves += 1;

@@ -1,7 +1,7 @@
 //! Measurements of the simulated cluster for tests: queries by outcome, drained nodes, and minimum nodes in service.
 
 use super::queries::{self, Clients, Load, Outcome};
-use super::{Role, Stage, of};
+use super::{Role, Stage, of_stack};
 use crate::stacks::checks;
 use crate::state::State;
 use crate::time::Timestamp;
@@ -53,7 +53,7 @@ pub struct Report {
 /// Counts the nodes of a role that are in service, registered and not draining.
 #[must_use]
 pub fn serving(w: &mut State, stack: &str, role: Role) -> usize {
-    let active: Vec<(String, String)> = of(w, stack)
+    let active: Vec<(String, String)> = of_stack(w, stack)
         .nodes
         .iter()
         .filter(|(_, n)| n.role == role && n.stage == Stage::Active && n.in_alluxio)
@@ -70,7 +70,7 @@ pub fn serving(w: &mut State, stack: &str, role: Role) -> usize {
 /// Updates the low-water marks.
 pub fn measure(w: &mut State, stack: &str) {
     let (workers, coordinators) = (serving(w, stack, Role::Worker), serving(w, stack, Role::Coordinator));
-    let report = &mut of(w, stack).report;
+    let report = &mut of_stack(w, stack).report;
     report.workers = report.workers.min(workers);
     report.coordinators = report.coordinators.min(coordinators);
 }
@@ -98,7 +98,7 @@ impl World {
     pub fn observe(&self, region: &str, stack: &str) {
         self.cluster(region, stack, |w, arn| {
             let now = w.now;
-            let cluster = of(w, arn);
+            let cluster = of_stack(w, arn);
             cluster.report = Report {
                 workers: usize::MAX,
                 coordinators: usize::MAX,
@@ -116,7 +116,7 @@ impl World {
     #[must_use]
     pub fn observed(&self, region: &str, stack: &str) -> Report {
         let found = self.cluster(region, stack, |w, arn| {
-            let cluster = of(w, arn);
+            let cluster = of_stack(w, arn);
             let mut report = cluster.report.clone();
             report.orders = cluster.orders[report.first_order..].to_vec();
             for query in cluster.queries.iter().filter(|q| q.end.is_none_or(|end| end >= report.since)) {

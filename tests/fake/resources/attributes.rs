@@ -7,7 +7,7 @@ use crate::state::State;
 use serde_json::{Map, Value, json};
 
 /// Returns all attributes of an object with this physical id.
-pub fn of(w: &mut State, r: &Request, physical: &str) -> Map<String, Value> {
+pub fn all(w: &mut State, r: &Request, physical: &str) -> Map<String, Value> {
     let names = known(&r.kind).map_or(&[][..], |k| k.attributes);
     names.iter().map(|name| ((*name).to_owned(), one(w, r, physical, name))).collect()
 }

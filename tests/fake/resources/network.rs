@@ -54,7 +54,7 @@ pub fn create(w: &mut State, r: &Request) -> Result<Applied, String> {
 }
 
 fn attributes_of(w: &mut State, r: &Request, physical: &str, shape: &Value) -> Map<String, Value> {
-    let mut out = attributes::of(w, r, physical);
+    let mut out = attributes::all(w, r, physical);
     if let Some(secondary) = out.get_mut("SecondaryPrivateIpAddresses") {
         *secondary = json!(addresses(shape).into_iter().skip(1).collect::<Vec<_>>());
     }

@@ -32,7 +32,7 @@ pub fn create(w: &mut State, r: &Request) -> Result<Applied, String> {
     quotas::check_policies(w, r, &physical)?;
     store(w, r, &physical);
     iam::attach_automatic(w, r, &physical);
-    let attributes = attributes::of(w, r, &physical);
+    let attributes = attributes::all(w, r, &physical);
     let outcome = match r.kind.as_str() {
         "AWS::IAM::InstanceProfile" => Outcome::After(w.durations.instance_profile),
         "AWS::CloudFormation::WaitCondition" => signals::wait_condition(w, r),
@@ -104,7 +104,7 @@ pub fn update(w: &mut State, r: &Request, old: &Resource) -> Result<Applied, Str
         kept.properties[name] = live[name].clone();
     }
     store(w, &kept, &old.physical);
-    let mut fresh = attributes::of(w, r, &old.physical);
+    let mut fresh = attributes::all(w, r, &old.physical);
     for (name, value) in &old.attributes {
         // An attribute that in-place updates cannot change keeps its original value.
         if !known(&r.kind).is_some_and(|k| k.volatile.contains(&name.as_str())) {

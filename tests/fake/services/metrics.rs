@@ -154,7 +154,7 @@ fn scale(w: &mut State, place: &AccountRegion, now: Timestamp) {
         let Some(alarm) = alarm else { continue };
         let actions = alarm["AlarmActions"].as_array().into_iter().flatten().map(text);
         let policies: Vec<String> = actions.filter(|action| action.contains(":scalingPolicy:")).collect();
-        let (Some(values), Some(threshold)) = (last_values(region, &alarm, now), of(&alarm, "Threshold")) else {
+        let (Some(values), Some(threshold)) = (last_values(region, &alarm, now), number(&alarm, "Threshold")) else {
             continue;
         };
         if !policies.is_empty() {
@@ -188,7 +188,7 @@ fn publish_groups(region: &mut Region, now: Timestamp) {
 /// Starts the warm-up period of new alarms. An update does not restart it.
 fn start_warm_ups(region: &mut Region, now: Timestamp) {
     for ((_, name), alarm) in region.objects.iter().filter(|((kind, _), _)| kind == ALARM) {
-        let minutes = of(&alarm.properties["WarmUpConfiguration"], "WarmUpPeriodDurationInMinutes").unwrap_or(0.0);
+        let minutes = number(&alarm.properties["WarmUpConfiguration"], "WarmUpPeriodDurationInMinutes").unwrap_or(0.0);
         region.metrics.warm_at.entry(name.clone()).or_insert(Timestamp(now.0 + minutes as i64 * MINUTE));
     }
 }
@@ -211,15 +211,15 @@ fn changes(region: &Region, now: Timestamp) -> Vec<(String, &'static str)> {
     states.filter(|(name, state)| region.metrics.alarms.get(name) != Some(state)).collect()
 }
 
-fn of(from: &Value, key: &str) -> Option<f64> {
+fn number(from: &Value, key: &str) -> Option<f64> {
     from.get(key).and_then(|value| text(value).parse().ok())
 }
 
 /// Returns the value of each of an alarm's evaluation periods, newest first.
 fn periods(region: &Region, alarm: &Value, now: Timestamp) -> Option<Vec<Option<f64>>> {
     let mut metrics = alarm["Metrics"].as_array().into_iter().flatten();
-    let period = of(alarm, "Period").or_else(|| metrics.find_map(|one| of(&one["MetricStat"], "Period")));
-    let (period, periods) = (period? as i64 * 1000, of(alarm, "EvaluationPeriods")? as i64);
+    let period = number(alarm, "Period").or_else(|| metrics.find_map(|one| number(&one["MetricStat"], "Period")));
+    let (period, periods) = (period? as i64 * 1000, number(alarm, "EvaluationPeriods")? as i64);
     let value = |back: i64| watched(region, alarm, now.0 - (back + 1) * period, now.0 - back * period);
     Some((0..periods).map(value).collect())
 }
@@ -234,7 +234,7 @@ fn last_values(region: &Region, alarm: &Value, now: Timestamp) -> Option<Vec<f64
 /// period does not breach. `TreatMissingData` decides about periods without data. `None` leaves the state unchanged.
 fn state(region: &Region, alarm: &Value, now: Timestamp) -> Option<&'static str> {
     let seen = periods(region, alarm, now)?;
-    let (threshold, comparison) = (of(alarm, "Threshold")?, get(alarm, "ComparisonOperator"));
+    let (threshold, comparison) = (number(alarm, "Threshold")?, get(alarm, "ComparisonOperator"));
     let if_missing = match get(alarm, "TreatMissingData").as_str() {
         "breaching" => Some(true),
         "notBreaching" => Some(false),
@@ -242,7 +242,7 @@ fn state(region: &Region, alarm: &Value, now: Timestamp) -> Option<&'static str>
     };
     let judge = |value: &Option<f64>| value.map(|value| breaches(&comparison, value, threshold)).or(if_missing);
     let breaching: Vec<bool> = seen.iter().filter_map(judge).collect();
-    let needed = of(alarm, "DatapointsToAlarm").map_or(seen.len(), |needed| needed as usize);
+    let needed = number(alarm, "DatapointsToAlarm").map_or(seen.len(), |needed| needed as usize);
     if breaching.iter().filter(|is| **is).count() >= needed {
         return Some("ALARM");
     }

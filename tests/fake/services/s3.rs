@@ -5,7 +5,6 @@ use base64::engine::general_purpose::STANDARD;
 
 use crate::company;
 use crate::error::ApiError;
-use crate::ids::hex;
 use crate::state::{AccountRegion, Bucket, State};
 use crate::wire::xml;
 use serde_json::json;
@@ -107,7 +106,7 @@ pub fn call(w: &mut State, place: &AccountRegion, r: &Request<'_>) -> Result<Rep
         };
     };
     let missing = || ApiError::new(404, "NoSuchKey", "The specified key does not exist.");
-    let etag = |bytes: &[u8]| format!("\"{}\"", &hex(&Sha256::digest(bytes))[..32]);
+    let etag = |bytes: &[u8]| format!("\"{}\"", &hex::encode(Sha256::digest(bytes))[..32]);
     let ok = |headers: Vec<(&'static str, String)>, body: Vec<u8>| Ok(Reply { status: 200, headers, body });
     match action(r) {
         "HeadBucket" => ok(vec![("x-amz-bucket-region", place.region.clone())], Vec::new()),

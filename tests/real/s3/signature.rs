@@ -17,10 +17,6 @@ pub struct Signed<'a> {
     pub headers: &'a HeaderMap,
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
 fn hmac(key: &[u8], text: &str) -> [u8; 32] {
     let mut block = [0; BLOCK];
     if key.len() > BLOCK {
@@ -54,11 +50,11 @@ pub fn matches(request: Signed<'_>, authorization: &str, secret: &str) -> bool {
     query.sort_by(|a, b| a.split('=').cmp(b.split('=')));
     let (query, payload) = (query.join("&"), header("x-amz-content-sha256"));
     let canonical = format!("{}\n{}\n{query}\n{headers}\n{names}\n{payload}", request.method, request.path);
-    let digest = hex(&Sha256::digest(canonical));
+    let digest = hex::encode(Sha256::digest(canonical));
     let text = format!("AWS4-HMAC-SHA256\n{}\n{scope}\n{digest}", header("x-amz-date"));
     let start = format!("AWS4{secret}").into_bytes();
     let key = scope.split('/').fold(start, |key, part| hmac(&key, part).to_vec());
-    field(authorization, "Signature=") == Some(hex(&hmac(&key, &text)).as_str())
+    field(authorization, "Signature=") == Some(hex::encode(hmac(&key, &text)).as_str())
 }
 
 #[cfg(test)]

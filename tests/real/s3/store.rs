@@ -29,7 +29,7 @@ pub struct Object {
 impl Object {
     /// An object in a new file of the store. Its ETag is the MD5 of the bytes: clients compare it with what they sent.
     pub(super) fn new(path: PathBuf, size: u64, md5: &[u8]) -> Self {
-        let hex: String = md5.iter().map(|byte| format!("{byte:02x}")).collect();
+        let hex = hex::encode(md5);
         Self { file: Arc::new(Content { path, is_own: true }), size, etag: format!("\"{hex}\""), modified: now() }
     }
 }

@@ -8,7 +8,9 @@ use starburst_core::ports::{LocalEntry, LocalFiles as _};
 use starburst_core::stack::token::sha256;
 use starburst_core::template::reserved;
 use starburst_provider::files::ProgramFiles;
+use starburst_tests::support::deployment::Program;
 use starburst_tests::support::pulumi::REGION;
+use starburst_tests::support::released::Scenario;
 use starburst_tests::support::with;
 
 use super::{UPDATED, made, secured};
@@ -37,10 +39,6 @@ fn upload(both: &Both, files: &[(&str, &str)]) -> Result<String> {
 
 fn with_archive(program: Json, key: &str) -> Json {
     with(program, "/presto/coordinatorConfiguration", json!(format!("s3://{}/{key}", seed::BUCKET)))
-}
-
-fn pinned(program: Json, version: &str) -> Json {
-    with(program, "/stack/templateVersion", json!(version))
 }
 
 #[tokio::test]
@@ -123,20 +121,6 @@ async fn scopes_in_a_local_folder_are_named_and_a_mapping_is_accepted() -> Resul
 }
 
 #[tokio::test]
-async fn the_preview_of_an_upgrade_names_each_setting_that_can_lock_users_out() -> Result<()> {
-    let (_folder, program) = with_local(secured(), &[("config.properties", &format!("{PATTERN}=(.*)@corp"))])?;
-    let old = pinned(program.clone(), "4");
-    says(&Both::instant().await?.previewed(&old).await?, &["version 4 of the template overrides", PATTERN])?;
-    let mut both = made(&old).await?;
-    says(&both.previewed(&old).await?, &["SB1173", "tokens of other applications log in"])?;
-    let output = both.previewed(&pinned(program, "5")).await?;
-    says(
-        &output,
-        &["presto.authentication.oidc.additional_audiences", "`orders$archive`", "from now on it decides", PATTERN],
-    )
-}
-
-#[tokio::test]
 async fn folder_login_closes_alluxio_ports_or_warns() -> Result<()> {
     let mut program = with(named_cluster(), "/catalogs", secured()["catalogs"].clone());
     program["presto"] = json!({ "https": secured()["presto"]["https"], "dns": secured()["presto"]["dns"] });
@@ -144,11 +128,7 @@ async fn folder_login_closes_alluxio_ports_or_warns() -> Result<()> {
     says(&Both::instant().await?.previewed(&program).await?, &["SB1187", "the subnet reaches Alluxio's web ports"])?;
 
     let with_grants = with(program, "/presto/accessControl", secured()["presto"]["accessControl"].clone());
-    let mut both = made(&pinned(with_grants.clone(), "4")).await?;
-    assert_eq!(both.parameter("AlluxioWebPorts"), "open");
-    let upgraded = pinned(with_grants, "5");
-    says(&both.previewed(&upgraded).await?, &["Alluxio's web ports close", "alluxio.external_access_cidrs"])?;
-    both.apply(&upgraded).await?;
+    let both = made(&with_grants).await?;
     assert_eq!(both.parameter("AlluxioWebPorts"), "closed");
     Ok(())
 }
@@ -158,4 +138,15 @@ async fn another_https_port_of_the_workers_is_named() -> Result<()> {
     let config = "http-server.https.enabled=true\nhttp-server.https.port=9443";
     let (_folder, program) = with_folder(&[("config.properties", config)])?;
     says(&Both::instant().await?.previewed(&program).await?, &["HTTPS port 9443", "network.security_group_ids"])
+}
+
+#[test]
+fn the_upgrade_from_version_4_names_the_lines_that_start_to_apply() -> Result<()> {
+    crate::old_stacks::on_old(4, Scenario::Full, |client, program| {
+        let (_folder, inputs) =
+            with_local(program.inputs.clone(), &[("config.properties", &format!("{PATTERN}=(.*)@corp"))])?;
+        let program =
+            Program { inputs, ..program.clone() }.with("presto.authentication.oidc.additionalAudiences", ["trino"]);
+        client.preview(&program)?.shows("from now on it decides")?.shows(PATTERN).map(drop)
+    })
 }

@@ -173,7 +173,7 @@ async fn long_lists_change_without_replacing_nodes() -> Result<()> {
 async fn lists_grow_past_their_parameters_and_roll_back_in_both_directions() -> Result<()> {
     let (mut both, small, large) = (with_buckets().await?, organisation(1), organisation(30));
     both.apply(&small).await?;
-    assert_eq!(both.changes(), ["CreateStack", "SetStackPolicy"]);
+    assert_eq!(both.changes(), ["PutObject", "CreateChangeSet", "ExecuteChangeSet", "SetStackPolicy"]);
     let before = nodes(&both.pulumi.simulator);
     for (from, to) in [(&small, &large), (&large, &small)] {
         both.simulators()
@@ -268,12 +268,12 @@ async fn the_preview_warns_of_a_quota_exactly_when_aws_would_refuse() -> Result<
 }
 
 #[tokio::test]
-async fn lists_past_their_limits_or_for_an_older_template_are_refused() -> Result<()> {
-    let (mut both, program, began) = (with_buckets().await?, organisation(1001), Instant::now());
+async fn lists_past_their_limits_are_refused() -> Result<()> {
+    let (both, program, began) = (with_buckets().await?, organisation(1001), Instant::now());
     let (_, failures) = both.pulumi.check(None, &program).await?;
     println!("ten times the size is refused after {:.1?}", began.elapsed());
     assert_eq!(failures.len(), 7, "{:?}", &failures[..failures.len().min(12)]);
-    says(&both.previewed(&with(organisation(30), "/stack/templateVersion", json!("4"))).await?, &["use fewer entries"])
+    Ok(())
 }
 
 #[tokio::test]

@@ -105,27 +105,14 @@ async fn an_unchecked_switch_gets_a_warning() -> Result<()> {
 }
 
 #[tokio::test]
-async fn an_upgrade_from_version_5_or_6_has_an_outage() -> Result<()> {
-    let of = |version: &str| with(upgraded(&old(), 476), "/stack/templateVersion", json!(version));
-    for (before, after) in [("5", "6"), ("6", "7")] {
-        let shown = preview(&of(before), &of(after)).await?;
-        says(&shown, &["SB1208", "differ only in the node program", "the cluster is down"])?;
-    }
-    Ok(())
-}
-
-#[tokio::test]
 async fn the_mode_cluster_gets_advice() -> Result<()> {
     let before = with(old(), "/alluxio/mode", json!("cluster"));
     says(&preview(&before, &upgraded(&before, 483)).await?, &["SB1208", "set it to `tiered`"])
 }
 
 #[tokio::test]
-async fn older_templates_have_no_generations() -> Result<()> {
-    let fourth = with(old(), "/stack/templateVersion", json!("4"));
-    says(&preview(&fourth, &upgraded(&fourth, 483)).await?, &["needs version 5"])?;
+async fn a_custom_template_cannot_take_over_after_a_blue_green_update() -> Result<()> {
     let mut both = created(&old()).await?;
     succeeds(&mut both, &upgraded(&old(), 483)).await?;
-    says(&both.previewed(&fourth).await?, &["SB1209"])?;
     says(&both.previewed(&with(old(), "/stack/template/current", json!(true))).await?, &["SB1209"])
 }

@@ -7,6 +7,7 @@ use serde_json::json;
 use starburst_provider::pulumi::wire::diff_response::DiffChanges;
 
 use super::{canary, with_secrets};
+use starburst_tests::support::pulumi::REGION;
 use starburst_tests::support::pulumi::{Bench, STACK};
 use starburst_tests::support::pulumi::{created, updated};
 
@@ -20,14 +21,15 @@ fn parameter(simulator: &World, name: &str) -> String {
 }
 
 fn updates(simulator: &World) -> usize {
-    simulator.calls().iter().filter(|call| call.action == "UpdateStack" && call.outcome == "ok").count()
+    let starts = simulator.events(REGION, STACK).into_iter().filter(|(id, ..)| id == STACK);
+    starts.filter(|(_, status, _)| status == "UPDATE_IN_PROGRESS").count()
 }
 
 #[tokio::test]
 async fn a_create_that_was_killed_ends_with_the_secret_of_its_rerun() -> Result<()> {
     for (word, changes) in [("summer", 0), ("winter", 2)] {
         let mut bench = Bench::new().await?;
-        bench.simulator.fault("cloudformation", "CreateStack", 0, 1, Effect::HoldAfter);
+        bench.simulator.fault("cloudformation", "ExecuteChangeSet", 0, 1, Effect::HoldAfter);
         let first = with_secrets("summer", 1);
         tokio::select! {
             biased;
@@ -59,7 +61,7 @@ async fn a_create_that_was_killed_ends_with_the_secret_of_its_rerun() -> Result<
 async fn an_update_that_was_killed_ends_with_the_secret_of_its_rerun() -> Result<()> {
     let mut bench = Bench::new().await?;
     let stored = created(&bench, &with_secrets("summer", 1)).await?;
-    bench.simulator.fault("cloudformation", "UpdateStack", 0, 1, Effect::HoldAfter);
+    bench.simulator.fault("cloudformation", "ExecuteChangeSet", 0, 1, Effect::HoldAfter);
     let first = with_secrets("autumn", 1);
     tokio::select! {
         biased;

@@ -8,7 +8,7 @@ use starburst_tests::support::pulumi::{Bench, REGION, STACK, created, failed, up
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
-use super::{ask, seen, sings};
+use super::{seen, sings};
 use crate::parity::both::{Both, Outcome, named_cluster};
 
 /// Pulumi's signature key for special values, and the signature of a secret.
@@ -74,15 +74,9 @@ async fn passwords_in_properties_go_through_secrets_manager_under_both_clients()
 }
 
 #[tokio::test]
-async fn upgrade_hides_passwords_and_import_keeps_them() -> Result<()> {
+async fn an_import_keeps_hidden_passwords() -> Result<()> {
     let bench = Bench::new().await?;
-    let of_version = |version: &str| with(program("canary"), "/stack/templateVersion", json!(version));
-    let stored = created(&bench, &of_version("3")).await?;
-    ensure!(sings(&ask(&bench.simulator, "DescribeStacks")?.to_string()), "nodes of version 3 need them in the open");
-    ensure!(!sings(&in_the_open(&stored.outputs)), "{}", stored.outputs);
-    updated(&bench, &stored, &of_version("4")).await?;
-    ensure!(!sings(&ask(&bench.simulator, "DescribeStacks")?.to_string()), "version 4 hides them");
-
+    created(&bench, &program("canary")).await?;
     let imported = bench.import(STACK).await?.context("the cluster")?;
     let stored =
         updated(&bench, &imported, &with(imported.inputs.clone(), "/catalogs/bench", json!({ "tpch": {} }))).await?;

@@ -99,7 +99,6 @@ fn block_public_access() -> Result<()> {
 fn endpoints_in_china() -> Result<()> {
     on_both(|client| {
         let program = Program { region: "cn-north-1", ..Program::isolated() };
-        client.preview(&program.with("stack.templateVersion", "5"))?.refused("SB1217")?;
         apply(client, &program).map(drop)
     })
 }

@@ -37,22 +37,16 @@ fn workers(outside: &Outside<'_>) -> usize {
 }
 
 #[test]
-fn all_groups_come_back_with_every_template() -> Result<()> {
-    for version in 1..=starburst_core::template::VERSION {
-        let program = Program::default()
-            .with("stack.templateVersion", version.to_string())
-            .with("network.securityGroupIds", json!([fake_aws::seed::SECURITY_GROUP]));
-        with_cluster(&program, |client, outside| {
-            ensure!(!warnings(client, &program)?.text.contains("drift:"));
-            outside.delete("Workers")?;
-            outside.delete("Coordinators")?;
-            repair(client, &program)?.shows("repairs drift: Coordinators was removed")?;
-            ensure!(workers(outside) == 2);
-            Ok(())
-        })
-        .with_context(|| format!("version {version}"))?;
-    }
-    Ok(())
+fn all_groups_come_back() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        ensure!(!warnings(client, &program)?.text.contains("drift:"));
+        outside.delete("Workers")?;
+        outside.delete("Coordinators")?;
+        repair(client, &program)?.shows("repairs drift: Coordinators was removed")?;
+        ensure!(workers(outside) == 2);
+        Ok(())
+    })
 }
 
 #[test]
@@ -61,19 +55,6 @@ fn a_deleted_group_gets_new_settings_after_its_repair() -> Result<()> {
     with_cluster(&Program::default(), |client, outside| {
         outside.delete("Workers")?;
         repair(client, &changed)?.shows("first comes back with its old script and settings").map(drop)
-    })
-}
-
-#[test]
-fn an_older_template_only_warns_of_an_added_rule() -> Result<()> {
-    let program = Program::default().with("stack.templateVersion", "5");
-    with_cluster(&program, |client, outside| {
-        outside.open_all_ports("SecurityGroup")?;
-        warnings(client, &program)?.shows("opens all ports")?.shows("aws ec2 revoke-security-group-ingress")?;
-        ensure!(outside.simulator.calls().iter().all(|call| call.action != "DetectStackDrift"));
-        repair(client, &program.with("ec2.workerCount", 3))?.shows("even if another resource manages them")?;
-        ensure!(!outside.has_open_ports("SecurityGroup")?);
-        Ok(())
     })
 }
 

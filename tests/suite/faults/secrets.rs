@@ -125,7 +125,7 @@ async fn create_error_redacts_secrets() -> Result<()> {
         let bench = Bench::new().await?;
         bench.simulator.fault(
             "cloudformation",
-            "CreateStack",
+            "CreateChangeSet",
             0,
             1,
             Effect::Error(ApiError::validation(reason.as_str())),

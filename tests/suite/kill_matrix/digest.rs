@@ -26,7 +26,7 @@ static PASSING: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 /// Returns all simulator state that a user can observe.
-pub fn of(world: &World) -> String {
+pub fn summary(world: &World) -> String {
     let seen = world.with(|state| {
         let places = state.places.iter().map(|(place, region)| (place.region.clone(), observed(region)));
         json!(places.collect::<BTreeMap<_, _>>())
@@ -40,12 +40,14 @@ fn observed(region: &Region) -> Json {
         let versions: Vec<_> = secret.versions.iter().map(|(_, value, stages)| json!([given(value), stages])).collect();
         json!([secret.name, versions, secret.tags, secret.deleted.is_some()])
     });
-    let buckets = region.buckets.iter().map(|(name, bucket)| (name, bucket.objects.keys().collect::<Vec<_>>()));
+    // The next update or the destroy removes the templates that a killed run has left.
+    let is_file = |key: &&String| !key.contains("/joint-template-");
+    let buckets = region.buckets.iter().map(|(name, bucket)| (name, Vec::from_iter(bucket.objects.keys().filter(is_file))));
     // Instances and their volumes are covered by the groups. Whether EC2 still lists a terminated one depends on
     // timing.
     let lasting = region.ec2.iter().filter(|(kind, _)| !matches!(**kind, "instance" | "volume"));
     json!({
-        "stacks": sorted(region.stacks.values().map(stack)),
+        "stacks": sorted(region.stacks.values().filter(had_resources).map(stack)),
         "groups": sorted(region.groups.values().map(group)),
         "ec2": lasting.map(|(kind, found)| (*kind, found.len())).collect::<BTreeMap<_, _>>(),
         "objects": sorted(objects),
@@ -65,6 +67,11 @@ fn hash(text: &str) -> u64 {
     let mut hasher = DefaultHasher::new();
     text.hash(&mut hasher);
     hasher.finish()
+}
+
+/// The rerun of a killed create deletes a stack whose change set was never executed.
+fn had_resources(stack: &&Stack) -> bool {
+    stack.deleted.is_none() || stack.events.iter().any(|event| event.logical != stack.name)
 }
 
 fn stack(stack: &Stack) -> Json {

@@ -89,10 +89,13 @@ pub async fn sample(before: &Standing, act: Act) -> Result<(usize, usize)> {
     run(&mut bench, act).await.context("undisturbed")?;
     let calls = bench.calls();
     settled(&bench.simulator)?;
-    let left = digest::of(&bench.simulator);
+    let left = digest::summary(&bench.simulator);
     let applies = |phase: Phase| matches!(phase, Phase::Apply | Phase::Delete);
     let first = calls.iter().position(|(phase, _)| applies(*phase)).context("nothing is applied")?;
-    let mutation = calls.iter().position(|(_, call)| call.action.ends_with("Stack")).context("nothing is changed")?;
+    let mutation = calls
+        .iter()
+        .position(|(_, call)| ["ExecuteChangeSet", "DeleteStack"].contains(&call.action.as_str()))
+        .context("nothing is changed")?;
     let (mut points, mut unmet) = (0, 0);
     for at in [first, mutation - 1, mutation, mutation + 1, (mutation + calls.len()) / 2, calls.len() - 1] {
         for moment in [Effect::HoldBefore, Effect::HoldAfter] {
@@ -113,7 +116,7 @@ pub async fn sample(before: &Standing, act: Act) -> Result<(usize, usize)> {
                 }
             }
             settled(&bench.simulator)?;
-            same(&left, &digest::of(&bench.simulator)).context(told)?;
+            same(&left, &digest::summary(&bench.simulator)).context(told)?;
             points += 1;
         }
     }

@@ -159,7 +159,7 @@ pub async fn undisturbed(before: &Before, act: Act) -> Result<Undisturbed> {
     run(&bench, before.stored.as_ref(), act).await?;
     let calls = bench.simulator.calls().iter().map(|call| format!("{}:{}", call.service, call.action)).collect();
     settled(&bench.simulator)?;
-    Ok(Undisturbed { calls, left: digest::of(&bench.simulator), not_killed: AtomicUsize::new(0) })
+    Ok(Undisturbed { calls, left: digest::summary(&bench.simulator), not_killed: AtomicUsize::new(0) })
 }
 
 /// Kills the operation at `point`, reruns it, and compares the final state with the undisturbed run. Returns whether a
@@ -178,7 +178,7 @@ pub async fn killed(before: &Before, act: Act, point: &Point, like: &Undisturbed
         // held read blocks nothing, so the run can finish unharmed.
         ended.context("it ended before it could be killed")?;
         settled(&bench.simulator)?;
-        same(&like.left, &digest::of(&bench.simulator))?;
+        same(&like.left, &digest::summary(&bench.simulator))?;
         like.not_killed.fetch_add(1, Ordering::Relaxed);
         return Ok(false);
     }
@@ -186,7 +186,7 @@ pub async fn killed(before: &Before, act: Act, point: &Point, like: &Undisturbed
     bench.simulator.advance_to(bench.simulator.now().plus_ms(point.pause * 1000));
     again(&bench, before.stored.as_ref(), act).await.context("the run after it")?;
     settled(&bench.simulator)?;
-    same(&like.left, &digest::of(&bench.simulator))?;
+    same(&like.left, &digest::summary(&bench.simulator))?;
     let mutations = bench.simulator.calls().into_iter().filter(|call| call.params.get("ClientRequestToken").is_some());
     // These consist of two updates.
     Ok(mutations.count() > 1 + usize::from(matches!(act, Act::BlueGreen | Act::PreparedRoll)))

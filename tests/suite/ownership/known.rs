@@ -16,7 +16,8 @@ fn replaced(order: Order, dependent_fails: bool) -> Command {
 
 /// Returns how often a cluster was created.
 fn creations(ledger: &Ledger) -> usize {
-    ledger.aws.simulator.calls().iter().filter(|call| call.action == "CreateStack" && call.outcome == "ok").count()
+    let calls = ledger.aws.simulator.calls().into_iter().filter(|call| call.outcome == "ok");
+    calls.filter(|call| call.action == "CreateChangeSet" && call.params["ChangeSetType"] == "CREATE").count()
 }
 
 /// Runs the commands over both protocols, and fails if they break a rule.
@@ -88,7 +89,7 @@ async fn workers_that_others_added_stay_where_the_program_ignores_their_number()
 async fn reused_plugin_deletes_a_resumed_cluster() -> Result<()> {
     // The engine was killed, not the plugin: one process sees the create of both runs, then the deletion.
     let (bench, program) = (Bench::new().await?, three_workers());
-    bench.simulator.fault("cloudformation", "CreateStack", 0, 1, Effect::HoldAfter);
+    bench.simulator.fault("cloudformation", "ExecuteChangeSet", 0, 1, Effect::HoldAfter);
     tokio::select! {
         biased;
         () = bench.simulator.until_held(1) => {}

@@ -86,6 +86,8 @@ impl Calls {
                 all.changes.push(format!("{name} {}", plain(&call.outcome)));
             }
         }
+        // Terraform plans again at the start of an apply, and a plan with a change set uploads the template.
+        all.changes.dedup_by(|next, call| next == call && call.contains("/joint-template-"));
         all
     }
 }

@@ -274,7 +274,8 @@ pub static ROWS: &[Row] = &[
     Row::new("hiveMetastore.snapshotId", r#""snap-0123456789abcdef0""#, r#""snap-0123456789abcdef1""#),
     Row::new("s3.serverSideEncryption", r#""AES256""#, r#""arn:aws:kms:us-east-1:123456789012:alias/analytics""#),
     Row::new("s3.dataBuckets", r#"["other-data"]"#, r#"["analytics-data", "other-data"]"#),
-    Row::new("s3.endpoint", r#""https://s3.example.com""#, r#""https://s4.example.com""#),
+    Row::new("s3.endpoint", r#""https://s3.example.com""#, r#""https://s4.example.com""#)
+        .with(r#"{"stack": {"assetBucket": "analytics-data"}}"#),
     Row::new("s3.accessKey", r#""AKIAONE""#, r#""AKIATWO""#).with(r#"{"s3": {"secretKey": "a-secret"}}"#),
     Row::new(
         "s3.accessKeySecretArn",
@@ -314,7 +315,7 @@ pub static ROWS: &[Row] = &[
     Row::new("packages.mirrorUri", r#""s3://analytics-data/mirror""#, r#""s3://analytics-data/other""#)
         .with(r#"{"presto": {"version": 483}}"#),
     Row::new("stack.name", r#""suite-dev-joint""#, r#""suite-dev-other""#),
-    Row::new("stack.templateVersion", r#""latest""#, r#""1""#),
+    Row::new("stack.templateVersion", r#""latest""#, r#""7""#),
     Row::new("stack.tags", r#"{"team": "analytics"}"#, r#"{"team": "platform", "stage": "dev"}"#),
     Row::new(
         "stack.template.url",

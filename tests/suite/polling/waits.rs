@@ -105,8 +105,7 @@ async fn theirs(
 /// Returns the call that begins an operation.
 fn mutation(act: Act) -> &'static str {
     match act {
-        Act::Create => "CreateStack",
-        Act::Update | Act::Scale | Act::Roll | Act::PreparedRoll | Act::BlueGreen => "UpdateStack",
+        Act::Create | Act::Update | Act::Scale | Act::Roll | Act::PreparedRoll | Act::BlueGreen => "ExecuteChangeSet",
         Act::Delete => "DeleteStack",
     }
 }

@@ -6,11 +6,12 @@ use fake_aws::cluster::Load;
 use fake_aws::settings::Opposite;
 use fake_aws::{NodeFate, World, seed};
 use serde_json::{Value as Json, json};
+use starburst_tests::support::pulumi::{Bench, REGION, STACK, created, updated};
+use starburst_tests::support::released::Scenario;
 use starburst_tests::support::with;
 
 use super::workers;
-use super::world::{self, Rolled, instances, loaded, pass, roll};
-use starburst_tests::support::pulumi::{Bench, REGION, STACK, created, updated};
+use super::world::{self, Rolled, instances, loaded, pass, put_under_load, roll};
 
 /// Checks the state after a failed rolling update of three workers, and returns the error message.
 fn rolled_back(rolled: &Rolled, simulator: &World) -> Result<String> {
@@ -21,7 +22,7 @@ fn rolled_back(rolled: &Rolled, simulator: &World) -> Result<String> {
     let same = rolled.after.iter().filter(|now| now.kind == was.kind && now.template == was.template);
     ensure!(same.count() == 3 && rolled.after.len() == 3, "the old capacity is not there: {:?}", rolled.after);
     ensure!(rolled.report.failed.is_empty(), "{:?}", rolled.report.failed);
-    let of_roll = simulator.calls().into_iter().filter(|call| call.action == "UpdateStack").count();
+    let of_roll = simulator.calls().into_iter().filter(|call| call.params["ChangeSetType"] == "UPDATE").count();
     ensure!(of_roll == 1, "one update is asked for, not {of_roll}");
     Ok(apply_failure.text.clone())
 }
@@ -72,10 +73,13 @@ async fn a_configuration_with_which_a_node_does_not_boot_rolls_back_and_costs_no
 #[tokio::test]
 async fn a_failed_upgrade_removes_the_failed_worker_and_keeps_the_healthy_ones() -> Result<()> {
     for (count, waits) in [(1, true), (1, false), (3, true)] {
-        let of_version = |version: &str| with(workers(count), "/stack/templateVersion", json!(version));
-        let (bench, stored) = loaded(&of_version("4"), waits).await?;
+        let bench = Bench::new().await?;
+        let (stored, program) = bench.replay(4, Scenario::Plain)?;
+        let program = with(program, "/ec2/workerCount", json!(count));
+        let stored = updated(&bench, &stored, &program).await?;
+        put_under_load(&bench, waits)?;
         bench.simulator.node_fate("Workers", NodeFate::Fails, 1);
-        let rolled = roll(&bench, &stored, &of_version("5")).await?;
+        let rolled = roll(&bench, &stored, &with(program, "/stack/templateVersion", json!("latest"))).await?;
         ensure!(rolled.status == "UPDATE_ROLLBACK_COMPLETE", "{}", rolled.status);
         let [before, after] =
             [&rolled.before, &rolled.after].map(|all| all.iter().map(|one| &one.id).collect::<Vec<_>>());

@@ -79,12 +79,17 @@ pub fn planned(stored: &Stored, inputs: &Json) -> Plan {
 /// Creates a cluster and puts it under load. `waits` sets whether CloudFormation waits for termination hooks.
 pub async fn loaded(inputs: &Json, waits: bool) -> Result<(Bench, Stored)> {
     let bench = Bench::new().await?;
-    bench.simulator.settings(|settings| settings.roll_waits_for_hook = waits);
     let made = bench.create(inputs).await?;
     let stored = made.map_err(|apply_failure| anyhow!("create: {}", apply_failure.text))?;
+    put_under_load(&bench, waits)?;
+    Ok((bench, stored))
+}
+
+pub fn put_under_load(bench: &Bench, waits: bool) -> Result<()> {
+    bench.simulator.settings(|settings| settings.roll_waits_for_hook = waits);
     ensure!(bench.simulator.load(REGION, STACK, Some(Load::default())), "there is a stack to put load on");
     pass(&bench.simulator, WARM_UP);
-    Ok((bench, stored))
+    Ok(())
 }
 
 /// Runs and measures an update under load, until the last old node has terminated.

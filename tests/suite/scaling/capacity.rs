@@ -39,8 +39,8 @@ fn scaling_uses_the_configured_thread_count() -> Result<()> {
         let in_folder = program.with("presto.workerConfiguration", json!(folder.path()));
         let mixed = program.with("ec2.spot", json!({ "percentage": 50, "instanceTypes": ["r5.2xlarge"] }));
         for (program, expected, warns) in [
-            (inline.with("stack.templateVersion", "5"), "8", false),
-            (inline.with("stack.templateVersion", "6").with("presto.workerProperties", Value::Null), "12", false),
+            (inline.clone(), "8", false),
+            (inline.with("presto.workerProperties", Value::Null), "12", false),
             (in_folder.clone(), "16", false),
             (in_folder.with(TYPE, "r5.xlarge"), "4", false),
             (mixed, "16", true),

@@ -26,8 +26,7 @@ async fn a_cluster_begins_without_workers_and_is_parked_again() -> Result<()> {
         both.refresh().await?;
         assert_eq!((both.apply(&changed).await?, desired(&both.pulumi.simulator)?), (Outcome::Done(Action::NoOp), 0));
     }
-    let older = with(of(0), "/stack/templateVersion", json!("3"));
-    says(&Both::instant().await?.previewed(&older).await?, &["needs version 4", "use 1 or more"])
+    Ok(())
 }
 
 #[tokio::test]

@@ -125,7 +125,6 @@ fn more_values(field: &Field) -> Vec<Json> {
         (_, Kind::Choice(choices)) => choices.iter().map(|choice| json!(choice)).collect(),
         ("ec2.workerCount" | "ec2.rollingUpdate.minInService", _) => vec![json!(0)],
         ("ec2.workerInstanceType" | "ec2.coordinatorInstanceType", _) => vec![json!("r6g.4xlarge")],
-        ("stack.templateVersion", _) => vec![json!("4"), json!("5")],
         _ => Vec::new(),
     }
 }

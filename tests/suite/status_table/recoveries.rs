@@ -31,7 +31,7 @@ async fn a_dead_create_makes_way() -> Result<()> {
     assert_eq!(status(&bench)?, "ROLLBACK_COMPLETE");
     bench.simulator.clear_calls();
     created(&bench, &workers(3)).await?;
-    assert_eq!(tried(&bench), ["DeleteStack", "CreateStack"]);
+    assert_eq!(tried(&bench), ["DeleteStack", "CreateChangeSet", "ExecuteChangeSet"]);
     Ok(())
 }
 
@@ -55,7 +55,7 @@ async fn a_leftover_of_a_change_set_makes_way() -> Result<()> {
     // The stack gets a change set's tags only on execution, so its owner is unknown and it is left alone.
     let apply_failure = bench.create(&workers(3)).await?;
     match apply_failure {
-        Ok(_) => assert_eq!(tried(&bench), ["DeleteStack", "CreateStack"]),
+        Ok(_) => assert_eq!(tried(&bench), ["DeleteStack", "CreateChangeSet", "ExecuteChangeSet"]),
         Err(apply_failure) => {
             ensure!(apply_failure.text.contains("SB3002"), "{}", apply_failure.text);
             assert_eq!(tried(&bench), Vec::<String>::new());
@@ -75,7 +75,7 @@ async fn a_paused_create_goes_on_where_failures_are_kept() -> Result<()> {
     let mut again = keeping.clone();
     again["ec2"]["workerCount"] = json!(4);
     updated(&bench, &kept, &again).await?;
-    assert_eq!(tried(&bench), ["UpdateStack"]);
+    assert_eq!(tried(&bench), ["DeleteChangeSet", "CreateChangeSet", "ExecuteChangeSet"]);
     assert_eq!(status(&bench)?, "UPDATE_COMPLETE");
     Ok(())
 }
@@ -89,7 +89,7 @@ async fn a_paused_update_is_rolled_back_first() -> Result<()> {
     let kept = apply_failure.partial.unwrap_or(stored);
     bench.simulator.clear_calls();
     updated(&bench, &kept, &typed(4, json!({}))).await?;
-    assert_eq!(tried(&bench), ["RollbackStack", "UpdateStack"]);
+    assert_eq!(tried(&bench), ["RollbackStack", "DeleteChangeSet", "CreateChangeSet", "ExecuteChangeSet"]);
     Ok(())
 }
 
@@ -115,7 +115,7 @@ async fn stuck() -> Result<(Bench, Stored)> {
 async fn a_failed_rollback_is_continued_once_its_cause_is_cured() -> Result<()> {
     let (bench, stored) = stuck().await?;
     updated(&bench, &stored, &workers(4)).await?;
-    assert_eq!(tried(&bench), ["ContinueUpdateRollback", "UpdateStack"]);
+    assert_eq!(tried(&bench), ["ContinueUpdateRollback", "DeleteChangeSet", "CreateChangeSet", "ExecuteChangeSet"]);
     Ok(())
 }
 
@@ -128,7 +128,11 @@ async fn the_same_inputs_again_go_on_from_a_paused_update() -> Result<()> {
     let kept = apply_failure.partial.context("what changed is kept in the state")?;
     bench.simulator.clear_calls();
     updated(&bench, &kept, &typed(3, keeping)).await?;
-    assert_eq!(tried(&bench), ["UpdateStack"], "the state has the new values already, and the stack has not");
+    assert_eq!(
+        tried(&bench),
+        ["DeleteChangeSet", "CreateChangeSet", "DeleteChangeSet", "UpdateStack"],
+        "the state has the new values already, and the stack has not"
+    );
     assert_eq!(status(&bench)?, "UPDATE_COMPLETE");
     Ok(())
 }
@@ -145,7 +149,7 @@ async fn a_failed_rollback_skips_exactly_what_failed() -> Result<()> {
     assert_eq!(tried(&bench), Vec::<String>::new());
     let right = with_stack(4, json!({ "recovery": { "skipResources": ["WorkerNode"] } }));
     updated(&bench, &stored, &right).await?;
-    assert_eq!(tried(&bench), ["ContinueUpdateRollback", "UpdateStack"]);
+    assert_eq!(tried(&bench), ["ContinueUpdateRollback", "DeleteChangeSet", "CreateChangeSet", "ExecuteChangeSet"]);
     Ok(())
 }
 

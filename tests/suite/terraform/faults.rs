@@ -56,7 +56,17 @@ async fn an_interrupted_create_ends_without_error_and_the_next_apply_goes_on_in_
     assert_eq!(planned.action, Action::Update, "{:?}", planned.changes);
     let done = bench.apply(&three_workers()).await?;
     ensure!(done.state["coordinator_url"].is_string(), "{}", done.state);
-    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy"]);
+    assert_eq!(
+        changes(&bench),
+        [
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "DeleteChangeSet",
+            "CreateChangeSet",
+            "DeleteChangeSet",
+            "SetStackPolicy"
+        ]
+    );
     assert_eq!(bench.plan(&three_workers()).await?.action, Action::NoOp);
     Ok(())
 }
@@ -85,7 +95,17 @@ async fn a_create_that_takes_too_long_names_untaint_and_goes_on_after_it() -> Re
     bench.store(Some(Stored { tainted: false, ..stored }));
     let done = bench.apply(&three_workers()).await?;
     ensure!(done.state["coordinator_url"].is_string(), "{}", done.state);
-    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy"]);
+    assert_eq!(
+        changes(&bench),
+        [
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "DeleteChangeSet",
+            "CreateChangeSet",
+            "DeleteChangeSet",
+            "SetStackPolicy"
+        ]
+    );
     Ok(())
 }
 
@@ -97,7 +117,18 @@ async fn a_tainted_cluster_is_destroyed_and_made_again() -> Result<()> {
     bench.store(Some(Stored { tainted: true, ..stored }));
     let done = bench.apply(&three_workers()).await?;
     assert_eq!(done.action, Action::Replace);
-    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy", "DeleteStack", "CreateStack", "SetStackPolicy"]);
+    assert_eq!(
+        changes(&bench),
+        [
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "SetStackPolicy",
+            "DeleteStack",
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "SetStackPolicy"
+        ]
+    );
     assert_eq!(bench.plan(&three_workers()).await?.action, Action::NoOp);
     Ok(())
 }
@@ -110,7 +141,10 @@ async fn a_create_that_was_rolled_back_leaves_no_state_and_the_next_one_removes_
     ensure!(failed.state.is_null(), "{}", failed.state);
     ensure!(errors(&failed.diagnostics).iter().any(|told| told.text().contains("quota")), "{:?}", failed.diagnostics);
     assert_eq!(bench.apply(&three_workers()).await?.action, Action::Create);
-    assert_eq!(changes(&bench), ["CreateStack", "DeleteStack", "CreateStack", "SetStackPolicy"]);
+    assert_eq!(
+        changes(&bench),
+        ["CreateChangeSet", "ExecuteChangeSet", "DeleteStack", "CreateChangeSet", "ExecuteChangeSet", "SetStackPolicy"]
+    );
     Ok(())
 }
 
@@ -145,7 +179,7 @@ async fn a_replacement_that_is_created_first_under_the_same_name_touches_nothing
     let failed = bench.failing_apply(&moved).await?;
     let told = errors(&failed.diagnostics).iter().map(|told| told.text()).collect::<String>();
     ensure!(told.contains("create_before_destroy") && told.contains("stack.name"), "{told}");
-    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy"]);
+    assert_eq!(changes(&bench), ["CreateChangeSet", "ExecuteChangeSet", "SetStackPolicy"]);
     Ok(())
 }
 

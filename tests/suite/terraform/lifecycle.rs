@@ -38,7 +38,18 @@ async fn a_cluster_is_made_scaled_and_removed() -> Result<()> {
     assert_eq!(bench.plan(&five).await?.action, Action::NoOp);
 
     assert_eq!(bench.destroy().await?.state, Json::Null);
-    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy", "UpdateStack", "DeleteStack"]);
+    assert_eq!(
+        changes(&bench),
+        [
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "SetStackPolicy",
+            "DeleteChangeSet",
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "DeleteStack"
+        ]
+    );
     Ok(())
 }
 
@@ -70,7 +81,18 @@ async fn another_network_replaces_the_cluster_and_names_the_attributes() -> Resu
     ensure!(is_unknown(&planned.state["id"]), "{}", planned.state);
     let done = bench.apply(&moved).await?;
     ensure!(done.state["id"] != made.state["id"], "{}", done.state);
-    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy", "DeleteStack", "CreateStack", "SetStackPolicy"]);
+    assert_eq!(
+        changes(&bench),
+        [
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "SetStackPolicy",
+            "DeleteStack",
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "SetStackPolicy"
+        ]
+    );
     Ok(())
 }
 

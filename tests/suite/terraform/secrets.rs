@@ -64,7 +64,17 @@ async fn another_write_only_secret_is_sent_with_another_version_only() -> Result
     assert_eq!(bench.plan(&database(1, SECRET)).await?.action, Action::NoOp);
     assert_eq!(bench.plan(&database(1, "another-secret")).await?.action, Action::NoOp);
     assert_eq!(bench.apply(&database(2, "another-secret")).await?.action, Action::Update);
-    assert_eq!(changes(&bench), ["CreateStack", "SetStackPolicy", "UpdateStack"]);
+    assert_eq!(
+        changes(&bench),
+        [
+            "CreateChangeSet",
+            "ExecuteChangeSet",
+            "SetStackPolicy",
+            "DeleteChangeSet",
+            "CreateChangeSet",
+            "ExecuteChangeSet"
+        ]
+    );
     assert_eq!(bench.plan(&database(2, "another-secret")).await?.action, Action::NoOp);
     Ok(())
 }

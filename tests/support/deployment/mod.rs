@@ -52,7 +52,12 @@ impl Tool {
 
     /// Like [`Self::start`], for a real client with another executable of the plugin.
     pub fn start_released(self, plugin: &Path) -> Result<Box<dyn Deployment>> {
-        let simulator = Simulator::serve(self.instant_simulator())?;
+        self.start_with(plugin, self.instant_simulator())
+    }
+
+    /// Like [`Self::start_released`], on a simulator that other clients may use too.
+    pub fn start_with(self, plugin: &Path, world: Arc<fake::World>) -> Result<Box<dyn Deployment>> {
+        let simulator = Simulator::serve(world)?;
         Ok(if self.is_pulumi() {
             Box::new(pulumi_cli::PulumiCli::start(simulator, Some(plugin))?)
         } else {

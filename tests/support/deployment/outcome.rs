@@ -84,9 +84,13 @@ pub fn apply_as_previewed(deployment: &mut dyn Deployment, program: &Program) ->
 /// apply if a stack policy refused it as announced.
 pub fn apply_and_compare(deployment: &mut dyn Deployment, program: &Program) -> Result<Output> {
     let simulator = deployment.simulator();
-    let first = Inventory::of(&simulator);
+    // A change set needs its template in the bucket.
+    let is_for_change_set =
+        |key: &String| program.at("stack.preview") == "changeSet" && key.contains("joint-template-");
+    let mut first = Inventory::of(&simulator);
     let preview = deployment.preview(program)?;
     let before = Inventory::of(&simulator);
+    first.objects.extend(before.objects.iter().filter(|key| is_for_change_set(key)).cloned());
     ensure!(before.without_scaled_workers() == first.without_scaled_workers(), "the preview changed something");
     if !preview.passed {
         return Ok(preview);

@@ -127,19 +127,6 @@ fn store(state: &mut Option<Stored>, result: Result<Stored, ApplyFailure>) -> Re
     result
 }
 
-/// An exported secret has its value as JSON text, and the engine sends the value itself.
-fn as_sent(exported: &Json) -> Json {
-    let member = |(name, value): (&String, &Json)| match value.as_str().filter(|_| name == "plaintext") {
-        Some(text) => ("value".to_owned(), serde_json::from_str(text).unwrap_or_default()),
-        None => (name.clone(), as_sent(value)),
-    };
-    match exported {
-        Json::Object(members) => members.iter().map(member).collect(),
-        Json::Array(items) => items.iter().map(as_sent).collect(),
-        other => other.clone(),
-    }
-}
-
 impl Deployment for InProcess {
     fn simulator(&self) -> Arc<fake_aws::World> {
         self.bench.simulator.clone()
@@ -185,10 +172,7 @@ impl Deployment for InProcess {
     }
 
     fn load(&mut self, state: &Json) -> Result<()> {
-        let mut resources = state["deployment"]["resources"].as_array().into_iter().flatten();
-        let cluster = resources.find(|one| one["type"] == crate::support::pulumi::TYPE).context("no cluster")?;
-        let id = cluster["id"].as_str().context("no ID")?.to_owned();
-        self.state = Some(Stored { id, inputs: as_sent(&cluster["inputs"]), outputs: as_sent(&cluster["outputs"]) });
+        self.state = Some(Stored::from_export(state)?);
         Ok(())
     }
 

@@ -1,6 +1,7 @@
 //! Clusters as the released plugins left them. A recording has the plugin's own calls, its uploads and the client's
 //! state, so nothing in it comes from today's code.
 
+pub mod lifecycle;
 mod programs;
 
 use std::collections::BTreeMap;
@@ -92,23 +93,24 @@ fn recording(version: u32, scenario: Scenario, tool: Tool) -> Result<&'static [A
 
 /// Gives the client a recorded cluster, and returns its program.
 pub fn replay(client: &mut dyn Deployment, version: u32, scenario: Scenario) -> Result<Program> {
-    let (applies, mut replay) = (recording(version, scenario, client.tool())?, Replay::default());
-    for apply in applies {
-        replay.finish(client, apply)?;
-    }
-    scenario.programs(version).pop().context("a program")
+    let (state, program) = replay_on(&client.simulator(), client.tool(), version, scenario)?;
+    client.load(&state).map(|()| program)
+}
+
+/// Creates a recorded cluster, and returns its state and its program.
+pub fn replay_on(simulator: &World, tool: Tool, version: u32, scenario: Scenario) -> Result<(Json, Program)> {
+    let state = Replay::default().finish(simulator, recording(version, scenario, tool)?)?;
+    Ok((state, scenario.programs(version).pop().context("a program")?))
 }
 
 /// Like [`replay`], but the plugin was killed when its last update had started. Returns the program of that update.
 pub fn replay_killed(client: &mut dyn Deployment, version: u32, scenario: Scenario) -> Result<Program> {
     let (last, earlier) = recording(version, scenario, client.tool())?.split_last().context("an apply")?;
-    let mut replay = Replay::default();
-    for apply in earlier {
-        replay.finish(client, apply)?;
-    }
+    let (simulator, mut replay) = (client.simulator(), Replay::default());
+    client.load(&replay.finish(&simulator, earlier)?)?;
     let sent =
         last.calls.iter().rposition(|(_, action, ..)| UPDATES.contains(&action.as_str())).context("an update")?;
-    replay.send(&client.simulator(), last, sent + 1)?;
+    replay.send(&simulator, last, sent + 1)?;
     scenario.programs(version).pop().context("a program")
 }
 
@@ -117,13 +119,15 @@ pub fn replay_killed(client: &mut dyn Deployment, version: u32, scenario: Scenar
 struct Replay(Vec<(String, String)>);
 
 impl Replay {
-    fn finish(&mut self, client: &mut dyn Deployment, apply: &Apply) -> Result<()> {
-        let simulator = client.simulator();
-        self.send(&simulator, apply, apply.calls.len())?;
-        settle(&simulator);
-        let made = resources(&simulator);
-        self.0.extend(apply.resources.iter().filter_map(|(id, old)| Some((old.clone(), made.get(id)?.clone()))));
-        client.load(&self.with_new_ids(&apply.state)?)
+    /// Returns the state after these applies.
+    fn finish(&mut self, simulator: &World, applies: &[Apply]) -> Result<Json> {
+        for apply in applies {
+            self.send(simulator, apply, apply.calls.len())?;
+            settle(simulator);
+            let made = resources(simulator);
+            self.0.extend(apply.resources.iter().filter_map(|(id, old)| Some((old.clone(), made.get(id)?.clone()))));
+        }
+        self.with_new_ids(&applies.last().context("an apply")?.state)
     }
 
     fn send(&mut self, simulator: &World, apply: &Apply, count: usize) -> Result<()> {

@@ -220,7 +220,7 @@ variable "image_refresh" {
 
 variable "template_version" {
   type        = string
-  description = "Version of the provider's CloudFormation template. Null: a new cluster gets the newest, and keeps it."
+  description = "Version of the provider's CloudFormation template. Null: the next change upgrades an older cluster."
   default     = null
 }
 

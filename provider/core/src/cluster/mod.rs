@@ -10,22 +10,17 @@
 //! Both front ends call these functions, so they are independent of either client's wire format. The client only
 //! affects the spelling of messages.
 
-pub mod account;
-mod api;
+pub(crate) mod api;
 mod apply;
 mod cost;
 pub mod custom_template;
 pub mod guard;
 pub mod inputs;
-mod interruption;
-pub mod mirror;
-mod node_times;
+pub mod live;
 mod observe;
-mod outputs;
-mod plan;
+pub(crate) mod plan;
 mod preflight;
 pub mod request;
-mod stack_groups;
 pub mod status;
 mod validate;
 mod workers;
@@ -42,11 +37,11 @@ pub use inputs::effective::Inputs;
 pub use inputs::equality::same;
 pub use inputs::ownership::owner_of;
 pub use inputs::properties::{escape as escape_property, parse_alluxio_properties, stack_name_from_arn};
+pub use live::outputs::mark_outputs;
 pub use observe::coordinator_endpoint::{CoordinatorEndpoint, coordinator_endpoint};
 pub use observe::drift::is_wanted_before_updates;
 pub use observe::lookup::lookup;
 pub use observe::read::{list, read, stack_status};
-pub use outputs::mark_outputs;
 pub use plan::computed_values::{computed_values, is_computed, may_change};
 pub use plan::{plan, plan_with_settings};
 pub use preflight::planned_resources::{PlannedResources, planned_resources};

@@ -1,6 +1,6 @@
 //! The CloudFormation port, with its request and response types.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 
@@ -43,23 +43,8 @@ pub enum TemplateSource {
         /// The expected template.
         text: String,
     },
-    /// An inline template with parameters specific to that form.
-    Text(RequestText),
     /// Keep the stack's current template.
     Previous,
-}
-
-/// An inline template, with the extra parameters that only this form of it declares.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct RequestText {
-    /// At most 51,200 bytes.
-    pub body: String,
-    /// Parameters that carry the content that does not fit in the body.
-    pub parameters: BTreeMap<String, String>,
-    /// Parameters of the request that the body does not declare. They have their defaults, and are not sent.
-    pub left_out: BTreeSet<String>,
-    /// The number of parameters that the body declares.
-    pub parameter_count: usize,
 }
 
 /// Arguments common to CreateStack and UpdateStack.

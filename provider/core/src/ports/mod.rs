@@ -11,6 +11,7 @@ mod reads;
 mod template_summary;
 
 use async_trait::async_trait;
+use std::borrow::Cow;
 
 pub use cancelled::until_cancelled;
 pub use change_sets::*;
@@ -22,6 +23,7 @@ pub use reads::*;
 pub use template_summary::*;
 
 use crate::failure::Message;
+use crate::text;
 use crate::time::Timestamp;
 
 /// A failed AWS call.
@@ -182,6 +184,14 @@ pub struct LocalEntry {
     pub name: String,
     /// The content.
     pub content: Vec<u8>,
+}
+
+impl LocalEntry {
+    /// Returns the content as text.
+    #[must_use]
+    pub fn text(&self) -> Cow<'_, str> {
+        text::decode(&self.content)
+    }
 }
 
 /// Access to files on the machine that runs the program.

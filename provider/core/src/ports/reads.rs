@@ -6,6 +6,7 @@ use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
 use super::{AccessGroup, CallResult, LaunchData, unsupported};
+use crate::text::decode;
 use crate::time::Timestamp;
 
 /// An Auto Scaling group.
@@ -421,6 +422,10 @@ impl Encryption {
 /// S3.
 #[async_trait]
 pub trait ObjectStore: Send + Sync {
+    /// Returns the endpoint, if the settings override it.
+    fn endpoint(&self) -> Option<&str> {
+        None
+    }
     /// Returns a bucket's region, if AWS reports it. A missing bucket is [`CallErrorKind::NotFound`].
     async fn bucket(&self, bucket: &str) -> CallResult<Option<String>>;
     /// Returns a bucket's policy; `None` if it has none, or if the bucket is in another account.
@@ -432,7 +437,7 @@ pub trait ObjectStore: Send + Sync {
     /// Returns an object as text; `None` if it does not exist.
     async fn text(&self, bucket: &str, key: &str) -> CallResult<Option<String>> {
         let content = self.content(bucket, key, u64::MAX).await?;
-        Ok(content.map(|content| String::from_utf8_lossy(&content).into_owned()))
+        Ok(content.map(|content| decode(&content).into_owned()))
     }
     /// Returns the content of an object; `None` if it does not exist or is larger than `limit` bytes.
     async fn content(&self, _bucket: &str, _key: &str, _limit: u64) -> CallResult<Option<Vec<u8>>> {

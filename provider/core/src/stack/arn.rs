@@ -31,6 +31,18 @@ pub fn parse(arn: &str) -> Option<StackArn> {
     })
 }
 
+/// Returns the ID of the provisioned product, `pp-…`, if Service Catalog owns the stack. Source: its administrator guide,
+/// provisioned products: the stack's name is `SC-ACCOUNT-pp-ID`.
+#[must_use]
+pub fn provisioned_product(stack_arn: &str) -> Option<String> {
+    let name = parse(stack_arn)?.name;
+    let (account, id) = name.strip_prefix("SC-")?.split_once('-')?;
+    let digits = account.len() == 12 && account.chars().all(|c| c.is_ascii_digit());
+    let word = id.strip_prefix("pp-")?;
+    let is_id = !word.is_empty() && word.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
+    (digits && is_id).then(|| id.to_owned())
+}
+
 #[cfg(test)]
 mod tests {
     use super::parse;
@@ -43,5 +55,16 @@ mod tests {
         assert_eq!(arn, Some((expected.0.into(), expected.1.into(), expected.2.into(), expected.3.into())));
         assert_eq!(parse("analytics-dev"), None);
         assert_eq!(parse("arn:aws:s3:::bucket"), None);
+    }
+
+    #[test]
+    fn the_name_of_a_provisioned_products_stack_has_its_id() {
+        let id_of = |name: &str| {
+            super::provisioned_product(&format!("arn:aws:cloudformation:us-east-1:123456789012:stack/{name}/1"))
+        };
+        assert_eq!(id_of("SC-123456789012-pp-4u2wj6rtdb3hm").as_deref(), Some("pp-4u2wj6rtdb3hm"));
+        for other in ["SC-analytics", "SC-12345-pp-4u2wj6rtdb3hm", "analytics-pp-1", "SC-123456789012-pp-"] {
+            assert_eq!(id_of(other), None, "{other}");
+        }
     }
 }

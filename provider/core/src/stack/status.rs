@@ -1,6 +1,6 @@
 //! Stack statuses and their classification.
 //!
-//! Source: CloudFormation API Reference, data type Stack, StackStatus; read November 2026.
+//! Source: CloudFormation API Reference, data type Stack, StackStatus.
 
 use std::fmt;
 

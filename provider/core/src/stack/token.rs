@@ -61,17 +61,13 @@ pub fn digest(parts: &[&[u8]]) -> String {
         hasher.update((part.len() as u64).to_be_bytes());
         hasher.update(part);
     }
-    hex(&hasher.finalize())
+    hex::encode(hasher.finalize())
 }
 
 /// Returns the hexadecimal SHA-256 of the content, as `sha256sum` prints it.
 #[must_use]
 pub fn sha256(content: &[u8]) -> String {
-    hex(&Sha256::digest(content))
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(Sha256::digest(content))
 }
 
 /// Returns the part of a token that identifies the request: everything except BEFORE.
@@ -132,7 +128,6 @@ pub fn request_bytes(request: &StackRequest) -> Vec<u8> {
     };
     let (kind, template) = match &request.template {
         TemplateSource::Body(body) => ("body", body.as_str()),
-        TemplateSource::Text(text) => ("body", text.body.as_str()),
         TemplateSource::Url(url) | TemplateSource::Hosted { url, .. } => ("url", url.as_str()),
         TemplateSource::Previous => ("previous", ""),
     };

@@ -8,28 +8,23 @@ use starburst_schema::fields::presto::{ALLOW_EXTERNAL_ACCESS_ON_HTTP, EXTERNAL_A
 use starburst_schema::permissions::{MANAGED_POLICY, MANAGED_POLICY_PREFIX};
 use starburst_schema::{DerivedParameter, Field, format};
 
-use super::{ACCESS_CIDR_COUNT, Feature, compact_yaml, yaml};
+use super::ACCESS_CIDR_COUNT;
 
 /// Prefix of the logical IDs of ingress rules.
 const CLIENT: &str = "ClientNetwork";
 const ATTACHED: &str = "ManagedPolicyArns";
-/// The value of that property in the versions that have `ec2.managedPolicyArns`.
-const OF_INPUT: &str = "{Fn::If: [HasNodePolicies, {Ref: NodePolicyArns}, {Ref: AWS::NoValue}]}";
 
 /// The documents of managed policies, by the logical ID of their role and their number.
 pub type Policies = BTreeMap<&'static str, BTreeMap<usize, Value>>;
 
 /// Returns an ingress rule for each client network that the prefix list has no room for. CloudFormation cannot change
 /// a list's size together with its entries (cloudformation-coverage-roadmap#2377).
-pub fn client_rules(version: u32, parameters: &BTreeMap<String, String>) -> BTreeMap<String, Value> {
+pub fn client_rules(parameters: &BTreeMap<String, String>) -> BTreeMap<String, Value> {
     let text = |name: &str| parameters.get(name).map_or("", String::as_str);
     let of = |field: &Field| field.parameter.map_or("", |parameter| text(parameter.name));
     let networks = |list: &str| Vec::from_iter(list.split(',').filter_map(|one| format::network(one.trim())));
     let wanted = networks(of(&EXTERNAL_ACCESS_CIDRS));
-    if !Feature::LongLists.is_in(version)
-        || wanted.len() <= ACCESS_CIDR_COUNT
-        || of(&ALLOW_EXTERNAL_ACCESS_ON_HTTP) != "yes"
-    {
+    if wanted.len() <= ACCESS_CIDR_COUNT || of(&ALLOW_EXTERNAL_ACCESS_ON_HTTP) != "yes" {
         return BTreeMap::new();
     }
     let listed: BTreeSet<String> =
@@ -59,68 +54,37 @@ pub struct Additions {
 }
 
 impl Additions {
-    /// Returns whether the template stays as it is.
-    pub fn is_empty(&self) -> bool {
-        self.rules.is_empty() && self.policies.is_empty()
-    }
-
-    /// Writes the resources into the full, readable template.
-    pub fn write_into(self, text: &mut String) {
-        let mut resources = self.rules;
+    /// Writes the resources into a template.
+    pub fn write_into(self, template: &mut Value) {
+        let resources = &mut template["Resources"];
+        for (id, rule) in self.rules {
+            resources[id] = rule;
+        }
         for (role, documents) in self.policies {
             let id = |number: &usize| format!("{MANAGED_POLICY_PREFIX}{role}{number}");
-            attach(text, role, documents.keys().map(|number| json!({ "Ref": id(number) })).collect());
+            let references = Vec::from_iter(documents.keys().map(|number| json!({ "Ref": id(number) })));
+            resources[role]["Properties"][ATTACHED] = with_input(&references);
             for (number, document) in &documents {
                 let properties = json!({ "Path": { "Ref": "RolePath" }, "PolicyDocument": document });
-                resources.insert(id(number), json!({ "Type": MANAGED_POLICY, "Properties": properties }));
+                resources[id(number)] = json!({ "Type": MANAGED_POLICY, "Properties": properties });
             }
         }
-        let lines: String =
-            resources.iter().map(|(id, resource)| format!("  {id}: {}\n", compact_yaml::line(resource))).collect();
-        insert_after(text, &["\nResources:\n"], &lines);
     }
 }
 
-/// Attaches policies to a role, in addition to those of the input.
-fn attach(text: &mut String, role: &str, references: Vec<Value>) {
-    let (resources, role) = ("\nResources:", format!("\n  {role}:"));
-    if let Some(end) = position_after(text, &[resources, &role, OF_INPUT]) {
-        text.replace_range(end - OF_INPUT.len()..end, &compact_yaml::line(&with_input(&references)));
-    } else {
-        let line = format!("      {ATTACHED}: {}\n", compact_yaml::line(&references.into()));
-        insert_after(text, &[resources, &role, "\n    Properties:\n"], &line);
-    }
-}
-
+/// Returns these policies together with those of `ec2.managedPolicyArns`.
 fn with_input(references: &[Value]) -> Value {
     let all = [references, &[json!({ "Fn::Join": [",", { "Ref": "NodePolicyArns" }] })]].concat();
     json!({ "Fn::If": ["HasNodePolicies", { "Fn::Split": [",", { "Fn::Join": [",", all] }] }, references] })
 }
 
-/// Each marker is looked for behind the one before it.
-fn position_after(text: &str, markers: &[&str]) -> Option<usize> {
-    markers.iter().try_fold(0, |at, marker| Some(at + text[at..].find(marker)? + marker.len()))
-}
-
-/// Inserts text behind the last marker.
-pub(super) fn insert_after(text: &mut String, markers: &[&str], addition: &str) {
-    if let Some(at) = position_after(text, markers) {
-        text.insert_str(at, addition);
-    }
-}
-
-/// Returns the number of managed policies in a template's text.
-pub fn count_policies(text: &str) -> usize {
-    text.matches(&format!("\n  {MANAGED_POLICY_PREFIX}")).count()
-}
-
 /// Returns whether a logical ID belongs to an added resource.
-pub(super) fn is_addition(logical_id: &str) -> bool {
+pub(crate) fn is_addition(logical_id: &str) -> bool {
     logical_id.starts_with(CLIENT) || logical_id.starts_with(MANAGED_POLICY_PREFIX)
 }
 
 /// Removes the additions from a parsed template.
-pub(super) fn remove(template: &mut Value) {
+pub(crate) fn remove(template: &mut Value) {
     let Some(resources) = template["Resources"].as_object_mut() else { return };
     resources.retain(|id, _| !is_addition(id));
     let is_added = |arn: &Value| arn["Ref"].as_str().is_some_and(|id| id.starts_with(MANAGED_POLICY_PREFIX));
@@ -128,7 +92,7 @@ pub(super) fn remove(template: &mut Value) {
         if let Some(arns) = properties.get_mut(ATTACHED)
             && arns["Fn::If"][2].as_array().is_some_and(|own| own.iter().all(is_added) && *arns == with_input(own))
         {
-            *arns = yaml::read(OF_INPUT).map(|(tree, _)| tree).unwrap_or_default();
+            *arns = json!({ "Fn::If": ["HasNodePolicies", { "Ref": "NodePolicyArns" }, { "Ref": "AWS::NoValue" }] });
         }
         properties
             .retain(|name, arns| name != ATTACHED || !arns.as_array().is_some_and(|arns| arns.iter().all(is_added)));

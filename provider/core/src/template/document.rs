@@ -1,5 +1,6 @@
 //! Parses a template into a JSON tree.
 
+use crate::text::decode;
 use serde_json::Value as Json;
 
 use super::yaml::{self, ParseWarning};
@@ -20,8 +21,8 @@ pub fn tree(text: &str) -> Result<Tree, String> {
 /// # Errors
 /// It is neither.
 pub fn parse(text: &str) -> Result<(Tree, Vec<ParseWarning>), String> {
-    // Windows editors may add a byte order mark.
-    let text = text.trim_start_matches('\u{feff}');
+    // Programs pass on the byte order mark of a file that they read.
+    let text = &*decode(text.as_bytes());
     if text.contains('\0') || text.contains('\u{fffd}') {
         return Err("it was not saved as UTF-8; save it as UTF-8, and read it again".to_owned());
     }

@@ -3,7 +3,6 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
 
 use serde_json::{Value as Json, json};
 use starburst_schema::Field;
@@ -42,12 +41,11 @@ pub enum PropertySource {
 }
 
 impl<'a> Expected<'a> {
-    /// Binds a version of the bundled template to a stack's parameters. A version that this build does not include has
-    /// no resources.
+    /// Binds the bundled template to a stack's parameters.
     #[must_use]
-    pub fn new(version: u32, stack: &'a Stack, region: &'a str) -> Self {
-        let mut tree = Cow::Borrowed(tree(version));
-        for (id, rule) in template::additions::client_rules(version, &stack.parameters) {
+    pub fn new(stack: &'a Stack, region: &'a str) -> Self {
+        let mut tree = Cow::Borrowed(template::tree());
+        for (id, rule) in template::additions::client_rules(&stack.parameters) {
             tree.to_mut()["Resources"][id] = rule;
         }
         Self { tree, stack, region, names: None }
@@ -94,16 +92,13 @@ impl<'a> Expected<'a> {
         there.map(|(id, resource)| (id.clone(), text(&resource["Type"]))).collect()
     }
 
-    /// Returns the number of resources that this request creates from a version of the bundled template.
+    /// Returns the number of resources that a request with the bundled template creates.
     #[must_use]
-    pub fn count(version: u32, request: &StackRequest, region: &str) -> usize {
-        let stack = Stack { parameters: texts(tree(version), &request.parameters), ..Stack::default() };
-        let pieces_left_out = template::version(version).map_or(0, |one| one.pieces_left_out(&request.template));
-        let policies = match &request.template {
-            TemplateSource::Hosted { text, .. } => template::additions::count_policies(text),
-            _ => 0,
-        };
-        Expected::new(version, &stack, region).resources().len() - pieces_left_out + policies
+    pub fn count(request: &StackRequest, region: &str) -> Option<usize> {
+        let TemplateSource::Hosted { text, .. } = &request.template else { return None };
+        let tree = document::tree(text).ok()?;
+        let stack = Stack { parameters: texts(&tree, &request.parameters), ..Stack::default() };
+        Some(Expected::over(tree, &stack, region).resources().len())
     }
 
     /// Returns the resolved properties of a resource. A reference to another resource reads `${LogicalId}` or
@@ -331,20 +326,8 @@ impl<'a> Expected<'a> {
     }
 }
 
-/// Returns a version of the bundled template as JSON; `Null` if this build does not include it.
-#[must_use]
-pub fn tree(version: u32) -> &'static Json {
-    static OLDER: [OnceLock<Json>; template::VERSION as usize] =
-        [const { OnceLock::new() }; template::VERSION as usize];
-    if let Some(tree) = template::version(version).and_then(|version| version.tree()) {
-        return tree;
-    }
-    let read = || template::version(version).and_then(|version| document::tree(version.body).ok()).unwrap_or_default();
-    OLDER.get(version as usize).map_or(&Json::Null, |tree| tree.get_or_init(read))
-}
-
-/// Returns the resources of a bundled template whose condition depends on one of these parameters.
-pub fn switched_by(version: u32, parameters: &[&str]) -> impl Iterator<Item = String> {
+/// Returns the resources of the bundled template whose condition depends on one of these parameters.
+pub fn switched_by(parameters: &[&str]) -> impl Iterator<Item = String> {
     fn depends(conditions: &Json, node: &Json, parameters: &[&str]) -> bool {
         match node {
             Json::Array(items) => items.iter().any(|item| depends(conditions, item, parameters)),
@@ -356,7 +339,7 @@ pub fn switched_by(version: u32, parameters: &[&str]) -> impl Iterator<Item = St
             _ => false,
         }
     }
-    let (conditions, resources) = (&tree(version)["Conditions"], tree(version)["Resources"].as_object());
+    let (conditions, resources) = (&template::tree()["Conditions"], template::tree()["Resources"].as_object());
     let switched = resources.into_iter().flatten().filter(move |(_, resource)| {
         resource["Condition"].as_str().is_some_and(|name| depends(conditions, &conditions[name], parameters))
     });

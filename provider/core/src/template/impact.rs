@@ -44,7 +44,7 @@ pub struct Replacement {
 }
 
 /// Compares two deployments. An effect counts only if it occurs whether or not the hidden parameters are empty.
-pub fn of(before: Deployment<'_>, after: Deployment<'_>, region: &str) -> Impact {
+pub fn between(before: Deployment<'_>, after: Deployment<'_>, region: &str) -> Impact {
     let mut hidden = BTreeSet::from_iter([before.0, after.0].iter().flat_map(|tree| mentioned(&tree["Conditions"])));
     hidden.retain(|name| before.1.parameters.get(name).is_some_and(|value| value == NO_ECHO));
     // Each bit of `empty` stands for one hidden parameter.
@@ -226,7 +226,7 @@ Resources:
         let live = Stack { parameters: [("Password".into(), NO_ECHO.into())].into(), ..Stack::default() };
         let mut sent = live.clone();
         sent.parameters.insert(change.0.into(), change.1.into());
-        let Impact { replaced, lost, .. } = of((&old, &live), (&new, &sent), "");
+        let Impact { replaced, lost, .. } = between((&old, &live), (&new, &sent), "");
         replaced.into_values().flat_map(|group| group.causes).chain(lost.into_keys()).collect()
     }
 

@@ -6,8 +6,6 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 use starburst_schema::{MAX_PARAMETER_BYTES, NODE_GROUPS, Role};
 
-use super::additions::insert_after;
-use super::{Feature, compact_yaml};
 use crate::ports::ParameterValue;
 
 /// The resources that a launch creates. Source: EC2 API reference, `LaunchTemplateTagSpecificationRequest`.
@@ -41,28 +39,31 @@ pub fn decode(text: &str) -> BTreeMap<String, String> {
 }
 
 /// Escapes non-ASCII characters, which CloudFormation would return as `?`.
-fn ascii_json(json: &str) -> String {
-    let escaped = |unit: u16| match u8::try_from(unit) {
-        Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
-        _ => format!("\\u{unit:04x}"),
-    };
-    json.encode_utf16().map(escaped).collect()
+pub(super) fn ascii_json(json: &str) -> String {
+    let mut escaped = String::with_capacity(json.len());
+    for unit in json.encode_utf16() {
+        match u8::try_from(unit) {
+            Ok(byte) if byte.is_ascii() => escaped.push(byte.into()),
+            _ => escaped.push_str(&format!("\\u{unit:04x}")),
+        }
+    }
+    escaped
 }
 
 /// Writes the tags into a parsed template.
-pub fn write_into_tree(template: &mut Value, version: u32, parameters: &BTreeMap<String, ParameterValue>) {
+pub fn write_into(template: &mut Value, parameters: &BTreeMap<String, ParameterValue>) {
     for (id, tags) in by_launch_template(parameters) {
         if let Some(data) = launch_data(template, id) {
             data["TagSpecifications"] = specifications(&tags);
         }
-        if let Some(own) = own_tags(template, id).filter(|_| Feature::TaggedLaunchTemplates.is_in(version)) {
+        if let Some(own) = own_tags(template, id) {
             own.splice(..0, tags);
         }
     }
 }
 
 /// Removes the tags from a parsed template.
-pub(super) fn remove(template: &mut Value) {
+pub(crate) fn remove(template: &mut Value) {
     for id in NODE_GROUPS.iter().map(|group| group.launch_template) {
         let removed = launch_data(template, id).and_then(|data| data.as_object_mut()?.remove("TagSpecifications"));
         if let (Some(own), Some(tags)) = (own_tags(template, id), removed.unwrap_or_default()[0]["Tags"].as_array()) {
@@ -77,19 +78,6 @@ fn launch_data<'a>(template: &'a mut Value, id: &str) -> Option<&'a mut Value> {
 
 fn own_tags<'a>(template: &'a mut Value, id: &str) -> Option<&'a mut Vec<Value>> {
     template.pointer_mut(&format!("/Resources/{id}/Properties/TagSpecifications/0/Tags"))?.as_array_mut()
-}
-
-/// Writes the tags into the full, readable template.
-pub fn write_into_text(text: &mut String, version: u32, parameters: &BTreeMap<String, ParameterValue>) {
-    for (id, tags) in by_launch_template(parameters) {
-        let resource = format!("\n  {id}:\n");
-        let line = format!("        TagSpecifications: {}\n", compact_yaml::line(&specifications(&tags)));
-        insert_after(text, &[&resource, "\n      LaunchTemplateData:\n"], &line);
-        if Feature::TaggedLaunchTemplates.is_in(version) {
-            let items = String::from_iter(tags.iter().map(|tag| compact_yaml::line(tag) + ", "));
-            insert_after(text, &[&resource, "launch-template, Tags: ["], &items);
-        }
-    }
 }
 
 fn specifications(tags: &[Value]) -> Value {
@@ -113,31 +101,24 @@ fn by_launch_template(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::template::{BODY, NEWEST, document};
+    use crate::template::{document, for_upload};
 
     #[test]
-    fn both_template_forms_keep_every_roles_tags() {
+    fn the_template_keeps_every_roles_tags() {
         let tags = [("Cost Center", "0420"), ("on", "Z\u{fc}rich: \u{20000}")];
         let text = encode(&tags.map(|(key, value)| (key.to_owned(), value.to_owned())).into());
         let parameters = NODE_GROUPS
             .iter()
             .map(|group| (group.launch_tags.name().to_owned(), ParameterValue::Text(text.clone())))
             .collect();
-        let mut whole = BODY.to_owned();
-        write_into_text(&mut whole, NEWEST.number, &parameters);
-        let mut with_all_roles: BTreeMap<_, _> = parameters;
-        for (name, value) in [("LaunchSuperset", "yes"), ("MetastoreType", "standalone")] {
-            with_all_roles.insert(name.to_owned(), ParameterValue::Text(value.to_owned()));
-        }
-        for body in [whole, NEWEST.for_request(&with_all_roles, &Value::Null).body] {
-            assert!(body.is_ascii() && text.is_ascii());
-            let tree = document::tree(&body).expect("a template");
-            for id in NODE_GROUPS.iter().map(|group| group.launch_template) {
-                let volumes = &tree["Resources"][id]["Properties"]["LaunchTemplateData"]["TagSpecifications"][1];
-                let written = tags.map(|(key, value)| json!({ "Key": key, "Value": value }));
-                assert_eq!(*volumes, json!({ "ResourceType": "volume", "Tags": written }), "{id}");
-                assert_eq!(tree["Resources"][id]["Properties"]["TagSpecifications"][0]["Tags"][1], written[1], "{id}");
-            }
+        let body = for_upload(&parameters, Value::Null, Default::default());
+        assert!(body.is_ascii() && text.is_ascii());
+        let tree = document::tree(&body).expect("a template");
+        for id in NODE_GROUPS.iter().map(|group| group.launch_template) {
+            let volumes = &tree["Resources"][id]["Properties"]["LaunchTemplateData"]["TagSpecifications"][1];
+            let written = tags.map(|(key, value)| json!({ "Key": key, "Value": value }));
+            assert_eq!(*volumes, json!({ "ResourceType": "volume", "Tags": written }), "{id}");
+            assert_eq!(tree["Resources"][id]["Properties"]["TagSpecifications"][0]["Tags"][1], written[1], "{id}");
         }
     }
 

@@ -1,18 +1,16 @@
 //! The bundled template: its body, version and logical IDs. `sdk-gen` generates it from the field table, the fragments
 //! in `resources/` and the node program.
 
-pub(crate) mod additions;
-mod compact_yaml;
+pub mod additions;
 pub mod conditions;
 pub mod document;
 mod engines;
 pub(crate) mod expected;
-mod features;
-mod for_request;
 pub(crate) mod impact;
 pub(crate) mod java_flags;
 pub(crate) mod joint_template;
 pub mod launch_tags;
+pub(crate) mod metadata;
 mod node_constants;
 pub mod packages;
 pub mod prestodb;
@@ -20,43 +18,62 @@ pub mod property_types;
 pub mod releases;
 pub mod reserved;
 pub(crate) mod resource_types;
-mod settings;
-mod shrink;
 #[cfg(test)]
 mod tests;
-mod versions;
+mod upload;
 pub mod yaml;
 
+use std::sync::LazyLock;
+
 use serde_json::Value;
-use starburst_schema::{DerivedParameter, MAX_PARAMETER_BYTES, node_groups};
+use starburst_schema::{DerivedParameter, node_groups};
 
 pub use engines::{Capability, Engine};
 pub use expected::text as scalar_text;
-pub use features::Feature;
+pub use metadata::{Bundled, INLINE_METADATA, recognize};
 pub use node_constants::*;
-pub use settings::{Bundled, is_edited, recognize};
-pub use versions::{GUARDED, NEWEST, VERSION, Version, version};
+pub use upload::for_upload;
 
-/// The full, readable template. It is too large to send inline.
+/// One line of JSON for each released version; see [`crate::old_stacks::versions`].
+pub const RELEASED: &str = include_str!("../../../../schema/released/templates.jsonl");
+/// The current version. `sdk-gen freeze` starts the next one.
+pub const VERSION: u32 = {
+    let (mut version, mut rest) = (1, RELEASED.as_bytes());
+    while let [byte, later @ ..] = rest {
+        (version, rest) = (version + (*byte == b'\n') as u32, later);
+    }
+    version
+};
+
+/// The readable template, for reviews and for launches without the plugin.
 pub const BODY: &str = include_str!("../../../../schema/generated/joint-template.yaml");
-/// Maximum size of an inline template body; see [`for_request`]. Source: CloudFormation quotas.
-pub const MAX_BODY_BYTES: usize = 51_200;
-/// Maximum number of parameters in any template. Source: CloudFormation quotas.
-pub const MAX_PARAMETERS: usize = 200;
-/// Maximum size of a template in a bucket. Source: CloudFormation quotas.
-pub const MAX_OBJECT_BYTES: usize = 1_048_576;
 /// The template as JSON, without documentation and with the node script packed.
 pub const JSON: &str = include_str!("../../../../schema/generated/joint-template.json");
+/// Maximum size of a template in a request. Source: CloudFormation quotas.
+pub const MAX_BODY_BYTES: usize = 51_200;
+/// Maximum size of a template in a bucket. Source: CloudFormation API, `TemplateURL`.
+pub const MAX_OBJECT_BYTES: usize = 1_000_000;
+
 /// Returns [`JSON`], parsed once.
 #[must_use]
 pub fn tree() -> &'static Value {
-    NEWEST.tree().unwrap_or(&Value::Null)
+    static TREE: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(JSON).unwrap_or_default());
+    &TREE
 }
 
-/// Prefix that the logical IDs of the node script's resources get if the script is packed.
+/// Starts the logical IDs of the resources whose metadata has the node script. The version follows, because
+/// CloudFormation cannot update resources of their type.
+pub const NODE_SCRIPT: &str = "NodeScript";
+/// Comes before [`NODE_SCRIPT`] if the script is packed.
 pub const PACKED: &str = "Packed";
 /// Maximum bytes of the node script per resource. AWS documents no metadata limit; public templates have up to 42 KB.
-pub const LARGEST_PIECE: usize = 7 * MAX_PARAMETER_BYTES;
+pub const LARGEST_PIECE: usize = 40_000;
+
+/// Returns whether a resource has a part of the node script, in any version.
+#[must_use]
+pub fn is_node_script(logical_id: &str) -> bool {
+    logical_id.trim_start_matches(PACKED).starts_with(NODE_SCRIPT)
+}
 
 /// Logical id of the coordinator group.
 pub const COORDINATORS: &str = node_groups::COORDINATORS.logical_id;

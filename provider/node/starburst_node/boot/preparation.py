@@ -40,9 +40,9 @@ class Preparation:
         javas = {JAVA} if self._settings.has_alluxio else set()
         if self._settings.version:
             javas.add(releases.trino(self._settings.version).java)
-        proxy = ["haproxy"] if self._settings.role == "coordinator" else []
+        of_role = ["haproxy", "python3-cryptography", "python3-jwt"] if self._settings.role == "coordinator" else []
         # Bootstrap scripts may use unzip.
-        machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl", *proxy)
+        machine.install(*map(machine.java_package, sorted(javas)), "unzip", "iptables-nft", "openssl", *of_role)
         machine.add_user("presto", paths.HOME)
         network.allow_low_ports()
         for package in self._packages:

@@ -11,7 +11,7 @@ from starburst_node.render.catalogs import CACHE
 from starburst_node.render.trino_cache import SECURITY_MAPPING
 from starburst_node.settings import StorageSettings
 
-# The names of Trino's S3 file system, and of the older one. Must match `preflight/s3_settings.rs`.
+# The names of Trino's S3 file system, and of the older one. Must match the plugin's `s3_settings.rs`.
 OWN = re.compile(
     r"(hive\.)?s3\.(aws-access-key|endpoint|iam-role|storage-class)|s3\.(canned-acl|sse\.type)"
     r"|hive\.s3\.(encryption-materials-provider|kms-key-id|security-mapping.*|sse\.enabled|upload-acl-type)"

@@ -14,7 +14,7 @@ FILES = (CONFIG, JVM, NODE)
 
 
 def effective(etc: Mapping[str, str]) -> dict[str, str]:
-    """Returns the properties with their escapes. Must agree with `preflight/server_config.rs`."""
+    """Returns the properties with their escapes. Must agree with the plugin's `server_config.rs`."""
     return properties.read(etc.get(CONFIG, "")) | _of_system(etc)
 
 

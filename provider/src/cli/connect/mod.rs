@@ -124,7 +124,7 @@ async fn connect_and_run(connect: &Connect, client: Client, open: &mut OpenConne
         // A password never goes over HTTP.
         let password = std::env::var(PASSWORD).ok().filter(|password| !password.is_empty() && trino.is_encrypted());
         let result = trino.run(Login::new(user(connect), password.as_deref())?, statement).await?;
-        super::print(&result::of(&result));
+        super::print(&result::text(&result));
         return Ok(());
     }
     if connect.ui {

@@ -5,7 +5,7 @@ use crate::cli::table;
 use crate::cli::text::printable;
 
 /// Returns the table and a line that counts its rows, or the lines of a single cell.
-pub fn of(result: &QueryResult) -> String {
+pub fn text(result: &QueryResult) -> String {
     if let Some(update) = result.update.as_ref().filter(|_| result.columns.is_empty() || result.rows.is_empty()) {
         return printable(update);
     }
@@ -17,7 +17,7 @@ pub fn of(result: &QueryResult) -> String {
         1 => "(1 row)".to_owned(),
         rows => format!("({rows} rows)"),
     };
-    format!("{}\n{count}", table::of(&result.columns, &result.rows, "NULL"))
+    format!("{}\n{count}", table::text(&result.columns, &result.rows, "NULL"))
 }
 
 /// Returns the only cell of a result if it has several lines, like that of `SHOW CREATE TABLE` or `EXPLAIN`.
@@ -46,20 +46,20 @@ mod tests {
             "NULL      | [1]",
             "(3 rows)",
         ];
-        assert_eq!(of(&result), expected.join("\n"));
+        assert_eq!(text(&result), expected.join("\n"));
     }
 
     #[test]
     fn a_single_cell_keeps_its_line_breaks() {
         let rows = vec![vec![json!("CREATE TABLE a (\r\n   b varchar COMMENT '\u{1b}[2J\r\t'\n)\n")]];
         let result = QueryResult { columns: vec!["Create Table".into()], rows, ..QueryResult::default() };
-        assert_eq!(of(&result), "CREATE TABLE a (\n   b varchar COMMENT '\\u{1b}[2J\\r\\t'\n)");
+        assert_eq!(text(&result), "CREATE TABLE a (\n   b varchar COMMENT '\\u{1b}[2J\\r\\t'\n)");
     }
 
     #[test]
     fn a_statement_without_a_result_is_named() {
         assert_eq!(
-            of(&QueryResult { update: Some("CREATE SCHEMA".into()), ..QueryResult::default() }),
+            text(&QueryResult { update: Some("CREATE SCHEMA".into()), ..QueryResult::default() }),
             "CREATE SCHEMA"
         );
     }

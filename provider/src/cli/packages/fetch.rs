@@ -52,7 +52,7 @@ async fn download(uri: &str, path: &Path, expected: Option<&str>, bar: &Progress
         file.write_all(&block).map_err(|error| error.to_string())?;
         bar.inc(u64::try_from(block.len()).unwrap_or_default());
     }
-    let found = hex(&hash.finalize());
+    let found = hex::encode(hash.finalize());
     if let Some(expected) = expected.filter(|expected| *expected != found) {
         return Err(format!("has SHA-256 {found}, not {expected}: the download was discarded"));
     }
@@ -79,14 +79,10 @@ pub fn sha256(path: &Path) -> Result<String, String> {
     loop {
         let read = file.read(&mut block).map_err(unreadable)?;
         if read == 0 {
-            return Ok(hex(&hash.finalize()));
+            return Ok(hex::encode(hash.finalize()));
         }
         hash.update(block.get(..read).unwrap_or_default());
     }
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Returns a progress bar. Without a terminal, prints a single line instead.

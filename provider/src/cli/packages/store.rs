@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use starburst_core::cluster::mirror::SUMS;
+use starburst_core::cluster::inputs::mirror::SUMS;
 use starburst_core::ports::{CallError, CallErrorKind, Encryption, ObjectStore as _};
 
 use super::fetch::bar;
@@ -118,10 +118,8 @@ impl<'a> Mirror<'a> {
 }
 
 /// Converts a hex checksum to base64, which S3 uses.
-fn base64_of(hex: &str) -> String {
-    let digit = |at: usize| hex.get(at..at + 2).and_then(|pair| u8::from_str_radix(pair, 16).ok()).unwrap_or_default();
-    let bytes: Vec<u8> = (0..hex.len() / 2).map(|byte| digit(byte * 2)).collect();
-    STANDARD.encode(bytes)
+fn base64_of(checksum: &str) -> String {
+    STANDARD.encode(hex::decode(checksum).unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -55,6 +55,5 @@ fn is_override(name: &str) -> bool {
 /// Reads a file, but only a regular one: reading a pipe could block forever.
 fn read(file: &Path) -> Option<String> {
     fs::metadata(file).ok().filter(|found| found.is_file() && found.len() <= LARGEST_FILE)?;
-    let text = String::from_utf8_lossy(&fs::read(file).ok()?).into_owned();
-    Some(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
+    crate::files::read_text(file).ok()
 }

@@ -6,9 +6,9 @@ use crate::codes::Code;
 pub static CHOICE_NEEDED: Code = Code::new(
     1226,
     "the cache mode or the release must be named",
-    "From template version 7 on, the provider does not choose the cache mode `cluster` or an older release by itself. \
-     So a cluster needs `alluxio.mode` if `tiered` is not known to work with its engine. It needs `presto.version` or \
-     `presto.release` if its mirror is not known to have the default release.",
+    "The provider does not choose the cache mode `cluster` or an older release by itself. So a cluster needs \
+     `alluxio.mode` if `tiered` is not known to work with its engine. It needs `presto.version` or `presto.release` if \
+     its mirror is not known to have the default release.",
     "Set the input that the message names, or fill the mirror again.",
 );
 
@@ -16,8 +16,8 @@ pub static CHOICE_NEEDED: Code = Code::new(
 pub static WRONG_ANSWERS: Code = Code::new(
     1227,
     "queries would give wrong results",
-    "From template version 7 on, the preview refuses settings with which the engine returns deleted or outdated rows, \
-     writes rows twice, or uses another catalog's credentials, unless nodes can prevent that.",
+    "The preview refuses settings with which the engine returns deleted or outdated rows, writes rows twice, or uses \
+     another catalog's credentials, unless nodes can prevent that.",
     "Follow the message.",
 );
 

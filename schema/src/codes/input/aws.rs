@@ -95,9 +95,8 @@ pub static BUCKET_ABSENT: Code = Code::new(
 pub static BUCKET_ELSEWHERE: Code = Code::new(
     1141,
     "the bucket is in another region",
-    "Access across regions is slow, and AWS charges for it. It needs template version 5 or later and a route to the \
-     internet. Data buckets also need Trino 476 or later. The exchange bucket and the bucket for uploads must be in \
-     the cluster's region.",
+    "Access across regions is slow, and AWS charges for it. It needs a route to the internet. Data buckets also need \
+     Trino 476 or later. The exchange bucket and the bucket for uploads must be in the cluster's region.",
     "Use a bucket in the region of the cluster.",
 );
 
@@ -181,9 +180,9 @@ pub static ENDPOINTS_IN_USE: Code = Code::new(
 pub static CATALOG_NEEDS_PERMISSIONS: Code = Code::new(
     1178,
     "a catalog names a role or a region that the nodes cannot use",
-    "Since version 4 of the bundled template, nodes can assume the roles and use the AWS Glue regions set in a \
-     catalog's `properties`. They also need network access to AWS STS, or to AWS Glue in that region.",
-    "Upgrade the template, or set `ec2.instanceProfile` to a profile with these permissions. In a subnet without \
+    "Nodes can assume the roles and use the AWS Glue regions set in a catalog's `properties`. They also need network \
+     access to AWS STS, or to AWS Glue in that region.",
+    "Follow the message, or set `ec2.instanceProfile` to a profile with these permissions. In a subnet without \
      internet access, add an endpoint or a route.",
 );
 
@@ -289,8 +288,7 @@ pub static DEFAULT_KEY_UNUSED: Code = Code::new(
 pub static KMS_KEY_WITH_ALLUXIO: Code = Code::new(
     1220,
     "Alluxio cannot write with a KMS key",
-    "Alluxio can only request `AES256`. In the mode `cluster` it writes the tables at `alluxio://`, and before template \
-     version 7 all tables in the root mount.",
+    "Alluxio can only request `AES256`. In the mode `cluster` it writes the tables at `alluxio://`.",
     "Use another `alluxio.mode`, or rely on the bucket's default encryption.",
 );
 

@@ -30,9 +30,9 @@ pub static NOT_BLUE_GREEN: Code = Code::new(
 );
 
 /// Another template has no second set of slots.
-pub static NO_DOWNGRADE: Code = Code::new(
+pub static NO_CUSTOM_TEMPLATE: Code = Code::new(
     1209,
-    "a cluster cannot switch to an older or custom template after a blue/green update",
+    "a cluster cannot switch to a custom template after a blue/green update",
     "That template would replace both groups at once, and could delete the interface that has the cluster's address.",
     "Keep the template, or create a new cluster.",
 );

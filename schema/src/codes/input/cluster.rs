@@ -69,15 +69,6 @@ pub static EVEN_COORDINATORS: Code = Code::new(
     "Add or remove one coordinator.",
 );
 
-/// An older template keeps removed masters in Alluxio's journal.
-pub static QUORUM_LOST: Code = Code::new(
-    1214,
-    "too few coordinators for Alluxio's journal",
-    "Template versions 1 to 5 do not remove a master from Alluxio's journal. Half of its members or fewer cannot elect \
-     a leader, so no coordinator would boot, and the cluster would be down until the rollback ends.",
-    "Upgrade the template, and then lower the number.",
-);
-
 /// The worker volume has no size.
 pub static VOLUME_WITHOUT_SIZE: Code = Code::new(
     1031,
@@ -364,15 +355,6 @@ pub static LICENCE_UNUSED: Code = Code::new(
     "Set the package that the license is for, or remove the license.",
 );
 
-/// A release has one S3 endpoint for all buckets.
-pub static ONE_ENDPOINT: Code = Code::new(
-    1069,
-    "the catalog `hive` finds only tables in the root mount",
-    "With template versions 1 to 4, the catalog `hive` of PrestoSQL, PrestoDB and Trino before 464 reads everything \
-     through Alluxio, which contains only the root mount. Any other table appears empty, without an error.",
-    "Set `stack.templateVersion` to `7`, which reads those tables directly from S3.",
-);
-
 /// The metastore lacks an input.
 pub static METASTORE_NEEDS: Code = Code::new(
     1070,
@@ -499,8 +481,7 @@ pub static NOT_CACHED: Code = Code::new(
     1152,
     "a catalog does not use the cache",
     "Nodes set up the cache for the catalog `hive` and for those in `catalogs`, but not for others in a folder. \
-     Alluxio ignores a catalog's own keys, endpoint and encryption, so from template version 6 on, such a catalog \
-     bypasses it.",
+     Alluxio ignores a catalog's own keys, endpoint and encryption, so such a catalog bypasses it.",
     "Move the catalog to `catalogs`, or copy the S3 properties of `/opt/starburst/presto/etc/catalog/hive.properties` \
      on a node. In the modes `tiered` and `embedded`, only the first gives it the engine's own cache.",
 );
@@ -538,9 +519,9 @@ pub static COMMITS_UNSAFE: Code = Code::new(
     1171,
     "a catalog can lose commits",
     "Only one of two writers may commit a version of a table. PrestoDB does not set that condition for Iceberg tables \
-     in AWS Glue, and nodes can add it only to 0.287 to 0.296. PrestoSQL takes no lock for any Iceberg table. From \
-     template version 7 on, such a catalog is read-only, unless `presto.disabledGuards` has `iceberg-commits`. Alluxio \
-     ignores the condition for Delta Lake.",
+     in AWS Glue, and nodes can add it only to 0.287 to 0.296. PrestoSQL takes no lock for any Iceberg table. Such a \
+     catalog is read-only, unless `presto.disabledGuards` has `iceberg-commits`. Alluxio ignores the condition for \
+     Delta Lake.",
     "To write with PrestoDB, use one of these releases or a Hive metastore. With PrestoSQL, disable the guard and run \
      one write to each table at a time. Let a Delta Lake catalog use S3 directly, as a `delta` catalog in `catalogs` \
      does.",
@@ -597,9 +578,9 @@ pub static LIST_EDITED: Code = Code::new(
 pub static LINE_IGNORED: Code = Code::new(
     1194,
     "nodes ignore a line or a file of your Trino configuration",
-    "The nodes generate this property or file, from an input or for authentication. Version 4 of the template ignores \
-     more lines than later versions, among them the mapping of user names.",
-    "Remove the line, and use the input that the message names. With version 4, upgrade the template.",
+    "The nodes generate this property or file, from an input or for authentication. An upgrade from template version 4 \
+     also reports the lines that start to take effect, such as the mapping of user names.",
+    "Remove the line, and use the input that the message names.",
 );
 
 /// A property names a path that nodes lack.

@@ -2,12 +2,13 @@
 
 use super::Code;
 
-/// A local file has no bucket to be uploaded to.
+/// An upload has no bucket to go to.
 pub static BUCKET_FOR_ASSETS: Code = Code::new(
     1100,
-    "a local file needs a bucket",
-    "Nodes read files from S3, so the provider uploads local files and long lists first.",
-    "Set a bucket in `stack.assetBucket`, or use an s3:// URI.",
+    "an upload needs a bucket",
+    "CloudFormation reads the template from S3, and nodes read local files and long lists there. The bucket must be in \
+     Amazon S3, in the cluster's region.",
+    "Set a bucket in `stack.assetBucket`. For a local file, an s3:// URI works too.",
 );
 
 /// The configuration does not have `etc/` at its top.
@@ -72,7 +73,7 @@ pub static TEMPLATE_WITHOUT_SOURCE: Code = Code::new(
 pub static TEMPLATE_VERSION: Code = Code::new(
     1112,
     "the template version does not exist",
-    "The provider contains a few versions of the bundled template, numbered from 1.",
+    "The versions of the bundled template are numbered from 1.",
     "Use `latest` or a version that the message names.",
 );
 
@@ -206,19 +207,26 @@ pub static NO_PARAMETER: Code = Code::new(
 /// The template is too large to send inline.
 pub static TEMPLATE_TOO_LARGE: Code = Code::new(
     1160,
-    "the template is too large for a request",
-    "CloudFormation accepts 51,200 bytes in a request, and 1 MB from S3. With the bundled template, this error occurs \
-     only if the cluster uses nearly every feature and the template cannot be uploaded to a bucket.",
+    "the custom template is too large for a request",
+    "CloudFormation accepts 51,200 bytes in a request, and 1 MB from S3.",
     "Set a bucket in `stack.assetBucket`, or upload the template to S3 and set `stack.template.url`.",
 );
 
-/// An input has no parameter in the version of the bundled template that the cluster keeps.
-pub static INPUT_NEEDS_VERSION: Code = Code::new(
+/// The program names a version of the bundled template that the stack cannot have.
+pub static VERSION_PINNED: Code = Code::new(
     1161,
-    "an input needs a newer version of the bundled template",
-    "A cluster keeps its version of the bundled template until you change it. The cluster's version does not \
-     have this input.",
-    "Set `stack.templateVersion` to the version that the message names, or remove the input.",
+    "the program pins an old version of the bundled template",
+    "The provider writes only the current version. A stack with an older one can keep it while only its number of \
+     workers changes. A new cluster cannot get an old version, and no stack can go back.",
+    "Write the version that the message names in `stack.templateVersion`, or remove the input.",
+);
+
+/// An upgrade would lock out clients.
+pub static UPGRADE_NEEDS_INPUT: Code = Code::new(
+    1229,
+    "the upgrade needs an input to keep today's access",
+    "The stack's old template admits clients that the current one admits only if an input lists them.",
+    "Set the input that the message names.",
 );
 
 /// The new template uses an existing logical ID for a different resource type.
@@ -241,8 +249,8 @@ pub static TEMPLATE_CHANGED: Code = Code::new(
 pub static TEMPLATE_BUGS: Code = Code::new(
     1173,
     "this version of the bundled template has known bugs",
-    "A stack keeps its template version until you change it. Version 7 fixes bugs that can give wrong results, lose \
-     data, expose secrets and tables, or prevent nodes from booting.",
+    "A stack keeps its template version while only its number of workers changes. Version 7 fixes bugs that can give \
+     wrong results, lose data, expose secrets and tables, or prevent nodes from booting.",
     "Set `stack.templateVersion` to `7`. The preview shows which nodes the upgrade replaces.",
 );
 

@@ -1,19 +1,14 @@
 //! An upgrade to a template version that changes only the node program. The current one runs the handover.
 
-use std::cell::RefCell;
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use fake_aws::cluster::blue_green::generation;
 use real_clients::next_template::{self, CHANGE};
-use real_clients::terraform::ProjectOptions;
-use real_clients::{Client, TerraformProject, place, plugin};
-use starburst_core::template::VERSION;
-use starburst_tests::demo::Aws;
-use starburst_tests::demo::backend::Backend;
-use starburst_tests::demo::driver::{Act, Driver, quickstart_variables};
+use real_clients::{Client, plugin};
 use starburst_tests::real::load::Load;
 use starburst_tests::real::{Cluster, Program};
+use starburst_tests::support::deployment::outcome::apply_as_previewed;
+use starburst_tests::support::deployment::{self, Tool};
 
 use super::super::on_real_nodes_with;
 use super::super::steps::step;
@@ -50,25 +45,13 @@ fn pulumi_on_real_nodes(cluster: &Cluster, next_plugin: &Path) -> Result<()> {
     cluster.project.preview(&["--refresh", "--expect-no-changes"])?.success().map(drop)
 }
 
-/// Upgrades and goes back.
 fn opentofu_on_the_simulator(next_plugin: &Path) -> Result<()> {
-    let backend = Backend::start(Aws::Model, 60.0)?;
-    let options = ProjectOptions::of_folder(Client::Tofu, &place::workspace().join("examples/terraform/quickstart"))?;
-    let plugin = Some(next_plugin.join(plugin::PULUMI_PLUGIN));
-    let project = TerraformProject::new(ProjectOptions { env: backend.env(), plugin, ..options })?;
-    let driver = Driver::Tofu(project, RefCell::new(quickstart_variables(&backend)));
-    let run = |act| driver.act(act, &|| false, &mut |_| {});
-    let line = |version: u32| format!("template_version = \"{version}\"\n");
-    driver.set("workerCount", &1.into())?;
-    driver.pin_release(483)?;
-    driver.edit("stack = {\n", &format!("stack = {{\n{}", line(VERSION)))?;
-    run(Act::Up)?;
-    for (number, from, to) in [(1, VERSION, VERSION + 1), (2, VERSION + 1, VERSION)] {
-        driver.edit(&line(from), &line(to))?;
-        ensure_blue_green(&run(Act::Preview)?.text())?;
-        run(Act::Up)?;
-        assert_eq!(generation(&driver.output("workerGroup")?), number);
-        run(Act::Nothing)?;
-    }
-    Ok(())
+    let mut current = Tool::Terraform.start()?;
+    let program = deployment::Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");
+    current.apply(&program)?.success()?;
+    let mut next = Tool::Terraform.start_with(&next_plugin.join(plugin::PULUMI_PLUGIN), current.simulator())?;
+    next.load(&current.state()?)?;
+    next.preview(&program)?.empty()?;
+    let upgraded = program.with("stack.templateVersion", "latest");
+    ensure_blue_green(&apply_as_previewed(next.as_mut(), &upgraded)?.success()?.text)
 }

@@ -34,7 +34,7 @@ pub fn query(url: &str, sql: &str) -> Result<Vec<Value>> {
 }
 
 /// Measures a statement in the benchmark's session.
-pub fn of(cluster: &Cluster, url: &str, sql: &str) -> Result<(Vec<Value>, Cost)> {
+pub fn measure(cluster: &Cluster, url: &str, sql: &str) -> Result<(Vec<Value>, Cost)> {
     of_call(cluster, || query(url, sql))
 }
 

@@ -101,7 +101,7 @@ impl<'a> Bench<'a> {
 
     /// Runs a statement and checks its answer.
     pub fn run(&self, work: Work, sql: &str) -> Result<Cost> {
-        let (rows, cost) = cost::of(self.cluster, &self.url, sql)?;
+        let (rows, cost) = cost::measure(self.cluster, &self.url, sql)?;
         ensure!(rows == self.answers[&work], "{sql} gives {rows:?}, and local files give {:?}", self.answers[&work]);
         Ok(cost)
     }

@@ -139,7 +139,7 @@ fn check_lengths(cluster: &Cluster) -> Result<()> {
     cluster
         .query(&format!("CREATE TABLE plain_lake.lengths.numbers WITH (location = '{location}') AS SELECT 1 AS n"))?;
     let url = cluster.coordinator()?;
-    let sum = |catalog: &str| cost::of(cluster, &url, &format!("SELECT sum(n) FROM {catalog}.lengths.numbers"));
+    let sum = |catalog: &str| cost::measure(cluster, &url, &format!("SELECT sum(n) FROM {catalog}.lengths.numbers"));
     for (catalog, requests) in [("lake", 0.0), ("embedded_lake", 2.0)] {
         sum(catalog)?;
         let (_, cost) = sum(catalog)?;

@@ -75,7 +75,7 @@ fn measure(cluster: &Cluster, title: &str, cached: Way, works: &[(Work, &Object,
             for way in rounds::shuffled(&name, [Way::Plain, cached]) {
                 let sql = rounds::read(*work, &table_of(cluster, way, &name, file, *copies)?);
                 for run in [Run::Cold].into_iter().chain((way == cached).then_some(Run::Warm)) {
-                    let (rows, cost) = cost::of(cluster, &url, &sql)?;
+                    let (rows, cost) = cost::measure(cluster, &url, &sql)?;
                     costs.entry((*work, "hive", way, run)).or_default().extend((round > 0).then_some(cost));
                     answers.push(rows);
                 }

@@ -1,5 +1,5 @@
 //! Benchmark of the workers of the README's cluster: a create, a fourth worker, and the replacement of all four, under
-//! Iceberg queries. A measurement runs template version 5 too, and prints the ratios beside their goals.
+//! Iceberg queries.
 
 use std::path::Path;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -9,9 +9,8 @@ use fake_aws::durations::Durations;
 use fake_aws::resources::network::addresses;
 use fake_aws::seed::BUCKET;
 use fake_aws::{SimClock, World, WorldConfig};
-use real_clients::HaProxy;
-use real_clients::pulumi::{DESTROY, UP};
-use starburst_core::template::{DRAIN_NOTICE_SECONDS, VERSION};
+use real_clients::pulumi::UP;
+use starburst_core::template::DRAIN_NOTICE_SECONDS;
 use starburst_tests::real::load::{Driver, Load, Observation};
 use starburst_tests::real::program::{CACHE_PERCENT, WORKERS};
 use starburst_tests::real::query::query;
@@ -22,15 +21,13 @@ use super::super::steps::step;
 use super::super::{is_measuring, timed_boots, warm_up};
 use super::boots;
 
-/// The template version to compare with. Its coordinators need HAProxy 2.6.
-const OLD: u32 = 5;
 const FIRST_WORKERS: usize = 3;
 /// Longer than a create.
 const FIRST_QUERY: Duration = Duration::from_secs(15 * 60);
 /// The queries that warm up the first workers.
 const WARM_UP: usize = 40;
 
-/// What one template version took.
+/// What was measured.
 #[derive(Default)]
 struct Figures {
     up_to_answer: Duration,
@@ -44,33 +41,19 @@ struct Figures {
 }
 
 pub fn benchmark(base: &Path) -> Result<()> {
-    let options = Options { usual_java: is_measuring(), haproxy: HaProxy::Old, ..timed_boots() };
-    let program = super::program(base, "")?.with(WORKERS, FIRST_WORKERS);
-    let cluster = Cluster::with(base, options, program.clone())?;
-    let new = measure(&cluster, base, &program, VERSION)?;
-    if is_measuring() {
-        cluster.delete_hooks();
-        cluster.act(DESTROY)?;
-        print_goals(&measure(&cluster, base, &program, OLD)?, &new)?;
-    }
-    cluster.world.end().map(drop)
-}
-
-fn measure(cluster: &Cluster, base: &Path, program: &Program, version: u32) -> Result<Figures> {
-    cluster.say(&format!("template version {version}"));
-    cluster.set_program(program.clone().with("stack.templateVersion", version.to_string()))?;
+    let options = Options { usual_java: is_measuring(), ..timed_boots() };
+    let cluster =
+        &Cluster::with(base, options, Program::readme()?.default_grace_period().with(WORKERS, FIRST_WORKERS))?;
     let mut figures = Figures::default();
     create(cluster, base, &mut figures)?;
     let load = orders(cluster)?;
     // A second client would keep the two cores busy, and raise the median.
     let worker = join(cluster, base, &Load { drivers: vec![Driver::Python], ..load.clone() }, &mut figures)?;
-    // The old version's failed queries only appear in the table.
-    let check = |seen: &Observation| if version == VERSION { seen.clone().all_answered().map(drop) } else { Ok(()) };
-    if version == VERSION {
-        step("join", || check(&figures.joining).and_then(|()| warmed_up(cluster, &worker)));
-    }
+    let check = |seen: &Observation| seen.clone().all_answered().map(drop);
+    step("join", || check(&figures.joining).and_then(|()| warmed_up(cluster, &worker)));
     step("replace", || replace(cluster, &load, &mut figures).and_then(|()| check(&figures.replacing)));
-    Ok(figures)
+    print(&figures)?;
+    cluster.world.end().map(drop)
 }
 
 fn create(cluster: &Cluster, base: &Path, figures: &mut Figures) -> Result<()> {
@@ -187,7 +170,7 @@ fn replace(cluster: &Cluster, load: &Load, figures: &mut Figures) -> Result<()> 
 }
 
 /// Returns the simulator's time to replace 40 workers that boot in this time once their instance runs.
-fn forty_workers(version: u32, boot: Duration) -> Result<Duration> {
+fn forty_workers(boot: Duration) -> Result<Duration> {
     let usual = Durations::default();
     let durations = Durations {
         instance_boot: usual.instance_running + i64::try_from(boot.as_millis())?,
@@ -196,31 +179,23 @@ fn forty_workers(version: u32, boot: Duration) -> Result<Duration> {
     };
     let world = World::new(WorldConfig { durations, ..WorldConfig::simulated(&SimClock::new()) });
     let mut client = Tool::PulumiBench.start_on(world.clone())?;
-    let program = deployment::Program::default().with(WORKERS, 40).with("stack.templateVersion", version.to_string());
+    let program = deployment::Program::default().with(WORKERS, 40);
     client.apply(&program)?.success()?;
     let begun = world.with(|state| state.now.0);
     client.apply(&program.with(CACHE_PERCENT, 11))?.success()?;
     Ok(Duration::from_millis(u64::try_from(world.with(|state| state.now.0) - begun)?))
 }
 
-fn print_goals(old: &Figures, new: &Figures) -> Result<()> {
-    let row = |name: &str, [old, new]: [String; 2], ratio: &str, goal: &str| {
-        println!("{name:52} {old:>10} {new:>10} {ratio:>6} {goal:>6}");
-    };
-    let both = |figure: fn(&Figures) -> String| [old, new].map(figure);
-    row("template version", [OLD, VERSION].map(|version| version.to_string()), "ratio", "goal");
-    row("failed queries", both(|one| (one.joining.errors() + one.replacing.errors()).to_string()), "", "0");
-    let slowest = both(|one| format!("{:.1}", one.joining.longest_gap.div_duration_f64(one.joining.median())));
-    row("slowest query while a worker joins, over the median", slowest, "", "5");
-    let forty = [forty_workers(OLD, old.boot)?, forty_workers(VERSION, new.boot)?];
-    for (name, [old, new], goal) in [
-        ("replace 40 workers, in the simulator's time", forty, "0.33"),
-        ("from a first worker's launch to its first task", [old.first_worker, new.first_worker], "0.6"),
-        ("the same for a worker that joins others", [old.joining_worker, new.joining_worker], "1"),
-        ("from `pulumi up` to the first answer", [old.up_to_answer, new.up_to_answer], "0.7"),
+fn print(figures: &Figures) -> Result<()> {
+    let slowest = figures.joining.longest_gap.div_duration_f64(figures.joining.median());
+    println!("measured: the slowest query while a worker joins takes {slowest:.1} times the median");
+    for (name, time) in [
+        ("to replace 40 workers, in the simulator's time", forty_workers(figures.boot)?),
+        ("from a first worker's launch to its first task", figures.first_worker),
+        ("for the same on a worker that joins others", figures.joining_worker),
+        ("from `pulumi up` to the first answer", figures.up_to_answer),
     ] {
-        let seconds = [old, new].map(|time| format!("{} s", time.as_secs()));
-        row(name, seconds, &format!("{:.2}", new.div_duration_f64(old)), goal);
+        println!("measured: {} s {name}", time.as_secs());
     }
     Ok(())
 }

@@ -20,9 +20,9 @@ const CALLS_PER_SECOND: f64 = 10.0;
 /// Milliseconds over which EC2 launches the workers, and that the calls of one round take on a node.
 const LAUNCHES: i64 = 60_000;
 const ROUND: i64 = 2_000;
-const GOAL: i64 = 6 * 60_000;
+const GOAL: i64 = 5 * 60_000;
 /// The calls for one more would take nearly all of that time.
-const MAX_PIECES: usize = 6;
+const MAX_PIECES: usize = 5;
 /// The real time after which a node counts as hung.
 const LIMIT: Duration = Duration::from_secs(60 * 60);
 
@@ -85,7 +85,7 @@ fn the_packed_script_has_few_enough_pieces() -> Result<()> {
 }
 
 #[test(slow)]
-fn five_hundred_throttled_workers_get_their_script_in_six_minutes() -> Result<()> {
+fn five_hundred_throttled_workers_get_their_script_in_five_minutes() -> Result<()> {
     let (world, folder, listener) = (throttled_simulator()?, tempfile::tempdir()?, TcpListener::bind("127.0.0.1:0")?);
     let (functions, script) = (folder.path().join("functions"), folder.path().join("user-data"));
     std::fs::write(&functions, FUNCTIONS)?;
@@ -94,7 +94,7 @@ fn five_hundred_throttled_workers_get_their_script_in_six_minutes() -> Result<()
     let mut due = BinaryHeap::from_iter((0..WORKERS).map(|number| Reverse((number * LAUNCHES / WORKERS, number))));
     let (mut nodes, mut sleeping, mut last) = (Vec::new(), std::collections::BTreeMap::<_, TcpStream>::new(), 0);
     while let Some(Reverse((now, number))) = due.pop() {
-        ensure!(now + ROUND <= GOAL, "{} workers lack their script after six minutes", due.len() + 1);
+        ensure!(now + ROUND <= GOAL, "{} workers lack their script after five minutes", due.len() + 1);
         world.advance_to(start.plus_ms(now));
         match sleeping.remove(&number) {
             Some(mut node) => writeln!(node)?,

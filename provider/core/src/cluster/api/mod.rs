@@ -1,5 +1,6 @@
 //! Types shared by the cluster resource and the front ends.
 
+pub(crate) mod node_times;
 mod notes;
 mod plan;
 pub(crate) mod repair;
@@ -141,7 +142,7 @@ impl Prior {
     /// Returns the generation of the nodes, which each blue/green update increments.
     #[must_use]
     pub fn generation(&self) -> u32 {
-        generation::of(&self.private_state.derived)
+        generation::number(&self.private_state.derived)
     }
 
     /// Returns whether an earlier run left an operation in progress.

@@ -26,6 +26,8 @@ impl From<Harm> for NoteTopic {
 pub enum NoteTopic {
     /// Always shown, as a warning.
     Harm(Harm),
+    /// The update upgrades the bundled template.
+    Upgrade,
     /// The update removes the last grants or rules, so every user gets full access.
     OpenAccess,
     /// Inputs that are unknown, and what may follow.
@@ -75,6 +77,7 @@ impl NoteTopic {
         matches!(
             self,
             Self::Harm(_)
+                | Self::Upgrade
                 | Self::OpenAccess
                 | Self::Unknown
                 | Self::StackStatus

@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use starburst_schema::{DERIVED, Effect, FIELDS, Field, Role};
 
 use super::notes::Notes;
+use crate::cluster::api::node_times::Estimate;
 use crate::cluster::inputs::cache::CacheMode;
-use crate::cluster::node_times::Estimate;
 use crate::failure::Violation;
+use crate::old_stacks::features::Feature;
+use crate::old_stacks::versions;
 use crate::path::Path;
-use crate::template::{self, Engine, Feature};
+use crate::template::{self, Engine};
 use crate::value::Value;
 
 /// One field that changes.
@@ -154,10 +156,16 @@ impl TemplateChange {
         }
     }
 
-    /// Returns whether the stack's template has a feature after the operation.
+    /// Returns whether the stack keeps an earlier version of the bundled template.
     #[must_use]
-    pub const fn supports(&self, feature: Feature) -> bool {
-        feature.is_in(self.next_version())
+    pub const fn stays_old(&self) -> bool {
+        versions::is_old(self.next_version())
+    }
+
+    /// Returns whether the stack has the bundled template after the operation.
+    #[must_use]
+    pub fn is_bundled(&self) -> bool {
+        !self.is_custom()
     }
 
     /// Returns whether the operation upgrades from a version without a feature to one that has it.

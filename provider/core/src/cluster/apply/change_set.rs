@@ -11,11 +11,12 @@ use crate::cluster::inputs::diagnosis;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::blue_green;
 use crate::failure::{Advice, Failure, Message};
+use crate::old_stacks::versions;
 use crate::path::Path;
 use crate::ports::{ChangeDetail, Ports, ResourceChange, StackRequest};
 use crate::stack::{self, ChangeSetUse, Fields, Goal, Operation, Outcome, PlannedChanges, Prepared};
 use crate::template;
-use crate::template::expected;
+use crate::template::{NODE_SCRIPT, PACKED, expected};
 use crate::time::Millis;
 
 /// Timeout for creating a change set, which usually takes seconds.
@@ -84,9 +85,10 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
     let derived = starburst_schema::DERIVED.iter().map(|derived| derived.name.to_owned());
     let sections: BTreeSet<&str> = changed.iter().map(|path| path.split('.').next().unwrap_or(path)).collect();
     let of_changed = |path: &str| sections.contains(path.split('.').next().unwrap_or(path));
-    // The node script uses different resources in each version and in each of the template's two forms.
-    let scripts = (1..=template::VERSION).filter_map(template::version).flat_map(|version| version.script_pieces());
-    let scripts = scripts.flat_map(|id| [format!("{}{id}", template::PACKED), id]);
+    // The node script uses different resources in each version, and if it is packed.
+    let pieces =
+        (1..=template::VERSION).flat_map(|version| ('A'..='Z').map(move |letter| format!("{version}{letter}")));
+    let scripts = pieces.flat_map(|piece| ["", PACKED].map(|form| format!("{form}{NODE_SCRIPT}{piece}")));
     let passwords = changed.contains(alluxio::PROPERTIES.path).then(|| "PropertyPasswords".to_owned());
     let open_ports = plan.pending.contains(&Pending::Isolation).then(|| template::NODE_TO_NODE.to_owned());
     // The scaling policy and the scheduled actions are replaced with their group.
@@ -94,9 +96,8 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
         plan.is_blue_green()
             && ([template::COORDINATORS, template::WORKERS, "Scaling"].contains(&id) || id.starts_with("Schedule"))
     };
-    let (from, to) = plan.template.other_version().unwrap_or_default();
-    let of_former = expected::tree(from)["Resources"].as_object().into_iter().flatten().map(|(id, _)| id.clone());
-    let removed = of_former.filter(|id| expected::tree(to)["Resources"][id].is_null());
+    let former = plan.template.other_version().and_then(|(from, _)| versions::find(from));
+    let removed = former.into_iter().flat_map(|former| &former.resources - &versions::current().resources);
     PlannedChanges {
         parameters: parameters.map(|parameter| parameter.name.to_owned()).chain(derived).collect(),
         resources: template::FIELDS_OF_RESOURCES
@@ -107,7 +108,7 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
             .chain(passwords)
             .chain(open_ports)
             .chain(removed)
-            .chain(expected::switched_by(plan.template.next_version(), &plan.changed_parameters()))
+            .chain(expected::switched_by(&plan.changed_parameters()))
             .collect(),
     }
 }

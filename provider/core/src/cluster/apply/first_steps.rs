@@ -4,7 +4,7 @@ use starburst_schema::fields::{catalogs, hive_metastore as hive, presto};
 
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::mirror::Mirror;
+use crate::cluster::inputs::mirror::Mirror;
 use crate::cluster::plan::engine;
 use crate::failure::{Advice, Message};
 use crate::template::releases::FIXED;

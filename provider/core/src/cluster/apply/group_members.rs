@@ -17,6 +17,7 @@ use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::{LocalEntry, Ports};
 use crate::template::MAX_LIST_BYTES;
+use crate::text::decode;
 
 type Members = BTreeSet<(String, String)>;
 
@@ -31,7 +32,7 @@ pub async fn notes(ports: Ports<'_>, prior: &Prior, inputs: &Inputs, plan: &Plan
         Some(uri) => content(ports, uri).await.filter(|content| uri.contains(&uploads::content_digest(content))),
         None => of_input(ports, &prior.inputs).await,
     };
-    let members = |content: Vec<u8>| -> Members { groups_file::members(&String::from_utf8_lossy(&content)) };
+    let members = |content: Vec<u8>| -> Members { groups_file::members(&decode(&content)) };
     match before.map(members).zip(of_input(ports, inputs).await.map(members)).filter(|_| !is_secret) {
         Some((before, after)) => access_lines::of_groups_file((&prior.inputs, before), (inputs, after)),
         None => vec![Message::new("the old and the new file could not be compared; review the members there")],
@@ -60,7 +61,7 @@ async fn members_in_archive(ports: Ports<'_>, uri: &str) -> Option<Members> {
 }
 
 fn members_in_folder(entries: &[LocalEntry]) -> Option<Members> {
-    groups_file::in_folder(entries).map(|file| groups_file::members(&String::from_utf8_lossy(&file.content)))
+    groups_file::in_folder(entries).map(|file| groups_file::members(&file.text()))
 }
 
 async fn of_input(ports: Ports<'_>, inputs: &Inputs) -> Option<Vec<u8>> {

@@ -7,11 +7,11 @@ use crate::cluster::api::Applied;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::ownership::is_plugin_tag;
-use crate::cluster::interruption::or_warn;
+use crate::cluster::live::interruption::or_warn;
+use crate::cluster::live::stack_groups;
+use crate::cluster::live::stack_groups::by_logical_id;
 use crate::cluster::observe::drift;
 use crate::cluster::plan::isolation;
-use crate::cluster::stack_groups;
-use crate::cluster::stack_groups::by_logical_id;
 use crate::cluster::workers::after_update::{self, SizesToRestore};
 use crate::cluster::workers::owner::Owner;
 use crate::failure::{Failure, Message};
@@ -41,7 +41,7 @@ pub async fn set(
     }
     let region = ports.identity.region();
     let expected = drift::expected(ports, stack, version, inputs, &region).await?;
-    let expected = expected.unwrap_or_else(|| Expected::new(version, stack, &region));
+    let expected = expected.unwrap_or_else(|| Expected::new(stack, &region));
     for (logical_id, group) in &groups {
         let to_restore = to_restore.filter(|(name, _)| *name == group.name);
         let kept = to_restore.map_or(group.sizes(), |(_, to_restore)| to_restore.resolve(stack, group.sizes()));

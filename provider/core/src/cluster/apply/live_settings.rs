@@ -11,7 +11,7 @@ use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Applied, FailedApply, Pending, Plan};
 use crate::cluster::inputs::diagnosis::with_path;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::interruption::interrupted;
+use crate::cluster::live::interruption::interrupted;
 use crate::cluster::observe::coordinators::{Reports, Topic, catalog_names, is_pending, is_refusal};
 use crate::cluster::observe::drift;
 use crate::cluster::plan::catalogs::are_live;

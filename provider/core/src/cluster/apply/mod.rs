@@ -20,6 +20,7 @@ pub(crate) mod revert;
 mod roll_parameters;
 mod send;
 mod undo_log;
+mod uploads;
 mod vcpus;
 
 use starburst_schema::fields::{ec2, stack as stack_fields};
@@ -28,28 +29,29 @@ use starburst_schema::{DerivedParameter, FIELDS};
 use self::final_snapshots::DeletedVolumes;
 use self::undo_log::{End, UndoLog};
 use super::api::{Applied, Context, FailedApply, Pending, Plan, Prior, Requester};
+use super::live::account;
 use super::plan::{imported, isolation, plan, plan_with_settings, rolls};
 use super::workers::after_update::SizesToRestore;
 use super::workers::live::Scaled;
 use super::workers::owner::Owner;
-use super::{account, custom_template, guard, observe, workers};
+use super::{custom_template, guard, observe, workers};
 use crate::cluster::api::state::{ClusterState, STATE_KEY};
+use crate::cluster::inputs::diagnosis;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::generation;
 use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
-use crate::cluster::inputs::{diagnosis, uploads};
-use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::live::interruption::unless_cancelled;
+use crate::cluster::live::outputs;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::read::with_private_state;
 use crate::cluster::observe::shared_endpoints;
-use crate::cluster::outputs;
 use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::{assets, pending, secrets};
 use crate::failure::{Failure, FailureKind, Message};
+use crate::old_stacks;
 use crate::ports::{Ports, Progress, Stack, StackRequest, until_cancelled};
 use crate::stack::{self, ChangeSetUse, Goal, OnConflict, OnInterrupt, Operation, Outcome, OwnerTag, Recovery};
-use crate::template::Feature;
 use crate::template::expected::Expected;
 use crate::time::{Millis, Timestamp};
 use crate::value::Value;
@@ -71,14 +73,15 @@ pub async fn create(context: Context<'_>, inputs: &Inputs) -> Result<Applied, Fa
     let plan = plan(None, inputs);
     let (request, state, unconfirmed) = unless_cancelled(ports, first_request(context, inputs, &plan)).await?;
     // The resource count is unknown for a custom template, because it depends on that template's conditions.
-    let resources = (state.template_version != 0)
-        .then(|| Expected::count(state.template_version, &request, &ports.identity.region()));
+    let resources = plan.template.is_bundled().then(|| Expected::count(&request, &ports.identity.region())).flatten();
+    let sent = request.template.clone();
     let mut operation =
         operation(requester, inputs, Goal::Create, None, Some(request), timeout.unwrap_or(DEFAULT_TIMEOUT));
     operation.resources = resources;
     operation.unconfirmed = unconfirmed.as_ref().map(|stack| stack.id.clone());
     let mut outcome = stack::run(ports, operation).await;
     empty_stack::remove(context, inputs, &mut outcome).await;
+    uploads::remove_templates(ports, inputs, &plan, outcome.remaining_id().map(|_| &sent)).await;
     let (applied, stack) = conclude(ports, inputs, state, outcome).await?;
     let applied = groups::record_template_versions(ports, applied, &stack).await;
     let mut result = live_settings::wait(ports, inputs, &plan, applied, &stack).await;
@@ -146,7 +149,7 @@ pub async fn update(context: Context<'_>, prior: &Prior, inputs: &Inputs) -> Res
         None => (context, prior),
     };
     let (mut applied, mut stack, plan) = Box::pin(update_stack(context, prior, inputs, plan, deadline)).await?;
-    if plan.template.supports(Feature::BlueGreen)
+    if plan.template.is_bundled()
         && (generation::has_green_slots(&stack.parameters) || applied.private_state.has_other_generation)
     {
         let handover = retained_groups::after_update(ports, inputs, &stack, deadline).await;
@@ -189,6 +192,7 @@ async fn update_stack(
         unless_cancelled(ports, checked(context, prior, inputs, plan)).await?;
     let limit = timeout.unwrap_or_else(|| default_update_timeout(prior, inputs, &plan));
     let of_repair = (!state.drifted.is_empty()).then(|| recreate::options_of_repair(request.clone()));
+    let sent = request.template.clone();
     let mut operation = operation(requester, inputs, Goal::Update, Some(prior), Some(request), limit);
     operation.changes_nothing = !plan.changes_parameters();
     operation.early_scale_in = workers::rollback::early_scale_in(prior, inputs, &plan, scaled.as_ref());
@@ -207,7 +211,7 @@ async fn update_stack(
     });
     match &outcome {
         Outcome::Failed { failure, .. } if failure.kind == FailureKind::RolledBack => {
-            if generation::of(&state.derived) > 0 {
+            if generation::number(&state.derived) > 0 {
                 retained_groups::after_rollback(ports, prior).await;
             }
             undo_log.undo(End::RolledBack).await;
@@ -215,6 +219,9 @@ async fn update_stack(
         Outcome::Failed { may_have_changed_stack: false, .. } => undo_log.undo(End::NotStarted).await,
         Outcome::Failed { .. } => deleted_volumes.report_unfinished(ports),
         _ => deleted_volumes.report(ports).await,
+    }
+    if outcome.failure().is_none() {
+        uploads::remove_templates(ports, inputs, &plan, Some(&sent)).await;
     }
     let remember_sizes = |mut failed: FailedApply| {
         if let (Some(applied), Some(scaled)) = (&mut failed.partial, &scaled) {
@@ -295,17 +302,13 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
     unless_cancelled(ports, retained_groups::before_delete(ports, prior, began + limit)).await?;
     let limit = Millis(limit.0.saturating_sub(waited.0));
     let operation = operation(requester, &prior.inputs, Goal::Delete, Some(prior), None, limit);
-    let prefix = format!("{}/", uploads::prefix(&prior.inputs));
-    // Remove the template first: the deletion does not need it, and a run that finds the stack gone skips the cleanup.
-    let bucket = uploads::bucket(&prior.inputs).unwrap_or_default();
-    let keys =
-        if bucket.is_empty() { None } else { until_cancelled(ports, ports.objects.keys(&bucket, &prefix)).await };
-    let keys = keys.into_iter().flatten().flatten().filter(|key| assets::is_asset(key, &prefix));
+    let (bucket, mut keys) = uploads::list(ports, &prior.inputs).await;
     // Without a local file, a new cluster of this program could not upload these again.
     let named = assets::named_uploads(&prior.inputs, &prior.inputs);
-    let keys = keys.filter(|key| named.iter().all(|(_, kept)| kept != key));
-    let (templates, others): (Vec<_>, Vec<_>) = keys.partition(|key| key[prefix.len()..].starts_with(assets::TEMPLATE));
-    until_cancelled(ports, remove_assets(ports, &bucket, templates)).await;
+    keys.retain(|key| named.iter().all(|(_, kept)| kept != key));
+    // Remove the template first: the deletion does not need it, and a run that finds the stack gone skips the cleanup.
+    let (templates, others): (Vec<_>, Vec<_>) = keys.into_iter().partition(|key| uploads::is_template(key));
+    uploads::remove(ports, &bucket, templates).await;
     let deleted_volumes = DeletedVolumes::read(ports, prior, None).await;
     match stack::run(ports, operation).await {
         Outcome::Failed { failure, may_have_changed_stack: false, .. } => Err(failure),
@@ -315,7 +318,7 @@ pub async fn delete(context: Context<'_>, prior: &Prior) -> Result<(), Failure> 
         }
         _ => {
             deleted_volumes.report(ports).await;
-            until_cancelled(ports, remove_assets(ports, &bucket, others)).await;
+            uploads::remove(ports, &bucket, others).await;
             for (field, key) in named {
                 let kept = Message::new(format!("s3://{bucket}/{key} is kept, because its URI is in ")).field(field);
                 ports.progress.report(Progress::Warning(kept));
@@ -339,18 +342,6 @@ fn default_update_timeout(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Millis
     Millis(DEFAULT_TIMEOUT.0.max(at_most + at_most / 2))
 }
 
-/// Removes uploads of the cluster. A failed removal is only a warning.
-async fn remove_assets(ports: Ports<'_>, bucket: &str, keys: Vec<String>) {
-    for key in keys {
-        if let Err(error) = ports.objects.delete(bucket, &key).await {
-            ports.progress.report(Progress::Warning(Message::new(format!(
-                "s3://{bucket}/{key} was not deleted: {}",
-                error.message
-            ))));
-        }
-    }
-}
-
 fn operation(
     requester: &Requester,
     inputs: &Inputs,
@@ -360,6 +351,9 @@ fn operation(
     timeout: Millis,
 ) -> Operation {
     let protect = inputs.is_on(&stack_fields::TERMINATION_PROTECTION);
+    // An operation that an earlier plugin left running has another token, so it cannot be joined.
+    let is_old = prior.is_some_and(|prior| old_stacks::versions::is_old(prior.private_state.template_version));
+    let waits = is_old && goal == Goal::Update || inputs.is(&stack_fields::ON_CONFLICT, "wait");
     Operation {
         id: prior.map(|prior| prior.id.clone()),
         counters: request.as_ref().map(secrets::counters).unwrap_or_default(),
@@ -368,7 +362,7 @@ fn operation(
         termination_protection: (goal != Goal::Delete).then_some(protect),
         owner: OwnerTag { key: OWNER_TAG.to_owned(), value: owner_tag(&requester.owner) },
         instance: requester.state_location.clone(),
-        on_conflict: if inputs.is(&stack_fields::ON_CONFLICT, "wait") { OnConflict::Wait } else { OnConflict::Fail },
+        on_conflict: if waits { OnConflict::Wait } else { OnConflict::Fail },
         on_interrupt: if inputs.is(&stack_fields::ON_INTERRUPT, "cancelUpdate") {
             OnInterrupt::CancelUpdate
         } else {

@@ -4,7 +4,7 @@ use starburst_schema::codes::observe::TIMED_OUT;
 use starburst_schema::fields::ec2::ROLLING_UPDATE_DRAIN_TIMEOUT;
 
 use crate::cluster::api::Prior;
-use crate::cluster::interruption::interrupted;
+use crate::cluster::live::interruption::interrupted;
 use crate::cluster::observe::drift;
 use crate::cluster::plan::rolls;
 use crate::failure::{Advice, Failure, FailureKind, Message};

@@ -2,10 +2,11 @@
 
 use super::{change_set, first_steps, group_members, live_plan, vcpus};
 use crate::cluster::api::{Context, Harm, NoteTopic, Notes, Plan, PreviewUse, Previewed, Prior};
-use crate::cluster::guard::request::Findings;
+use crate::cluster::guard::comparison::Findings;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::inputs_of;
-use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::live::interruption::unless_cancelled;
+use crate::cluster::live::outputs;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::{self, shared_endpoints, status_notice};
 use crate::cluster::plan::{endpoints, hide_secrets, losses, notes, plan_with_settings, replacement};
@@ -13,7 +14,7 @@ use crate::cluster::request::assets::Upload;
 use crate::cluster::request::builder::RequestBuilder;
 use crate::cluster::request::pending;
 use crate::cluster::request::rollback::Rollback;
-use crate::cluster::{cost, custom_template, guard, outputs, workers};
+use crate::cluster::{cost, custom_template, guard, workers};
 use crate::failure::{Failure, Message};
 use crate::ports::until_cancelled;
 
@@ -102,7 +103,8 @@ async fn of_create(context: Context<'_>, inputs: &Inputs, plan: &mut Plan) -> Re
         );
         plan.notes.append(replacement::harms(&inputs_of(stack), inputs, Message::new(outage)));
     }
-    let cost = cost::of(context.ports, cost::Change { prior: None, inputs, plan, facts: &facts, scaled: None }).await;
+    let cost =
+        cost::notes(context.ports, cost::Change { prior: None, inputs, plan, facts: &facts, scaled: None }).await;
     plan.notes.add(NoteTopic::Cost, cost);
     plan.notes.add(NoteTopic::NoCatalog, first_steps::no_catalog(inputs));
     plan.notes.add(NoteTopic::EngineBugs, first_steps::engine_bugs(inputs, plan, facts.mirror.as_ref()));
@@ -143,7 +145,7 @@ async fn of_update(
         let vcpus = until_cancelled(ports, vcpus).await.flatten();
         plan.notes.add(NoteTopic::Effects, vcpus);
         let change = cost::Change { prior: Some(prior), inputs, plan, facts: &facts, scaled };
-        let cost = until_cancelled(ports, cost::of(ports, change)).await.unwrap_or_default();
+        let cost = until_cancelled(ports, cost::notes(ports, change)).await.unwrap_or_default();
         plan.notes.add(NoteTopic::Cost, cost);
     }
     Ok(facts)
@@ -165,8 +167,8 @@ async fn of_request(builder: RequestBuilder<'_>, prior: &Prior, usage: PreviewUs
     if let Some(before) = &facts.before {
         let own = facts.custom_template.as_ref();
         notes.append(match &draft {
-            Ok((request, state)) if own.is_some() || !plan.template.is_custom() => {
-                custom_template::switch_notes(before, own, state.template_version, request, &ports.identity.region())
+            Ok((request, _)) if own.is_some() || !plan.template.is_custom() => {
+                custom_template::switch_notes(before, own, request, &ports.identity.region())
             }
             _ => custom_template::unknown_switch_notes(before),
         });

@@ -9,7 +9,7 @@ use super::{Checked, DEFAULT_TIMEOUT, checked, operation, roll_parameters, stack
 use crate::cluster::api::{Context, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::generation;
-use crate::cluster::interruption::{interrupted, unless_cancelled};
+use crate::cluster::live::interruption::{interrupted, unless_cancelled};
 use crate::cluster::observe::public_address;
 use crate::cluster::observe::read::existing_stack;
 use crate::cluster::plan::{repair, rolls};
@@ -31,7 +31,7 @@ pub async fn run(
     plan: &Plan,
     deadline: Option<Timestamp>,
 ) -> Result<Option<Prior>, Failure> {
-    if repair::of(prior, inputs, plan).is_none_or(|repair| repair.deleted.is_empty()) {
+    if repair::planned(prior, inputs, plan).is_none_or(|repair| repair.deleted.is_empty()) {
         return Ok(None);
     }
     let Context { ports, requester, timeout, .. } = context;
@@ -72,7 +72,7 @@ async fn revert_all(
     if prior.private_state.repair.deleted.contains(public_address::LOGICAL_ID) {
         changed.extend(of_public_address(ports, prior, &stack).await?);
     }
-    let request = deployed::with_parameters(ports, prior, inputs, &stack, options, changed).await?;
+    let request = deployed::with_parameters(ports, prior, &stack, options, changed).await?;
     let mut state = prior.private_state.clone();
     DriftChangeSet { ports, inputs: &prior.inputs, stack: &stack, request: Some(&request), deadline }
         .run(&mut state)
@@ -85,7 +85,7 @@ async fn revert_all(
 
 /// Returns the parameters that associate a new Elastic IP address, for every version of the template.
 async fn of_public_address(ports: Ports<'_>, prior: &Prior, stack: &Stack) -> Result<[(String, String); 2], Failure> {
-    let active = generation::slots(generation::of(&stack.parameters));
+    let active = generation::slots(generation::number(&stack.parameters));
     let interface = public_address::interface(ports, stack, prior.private_state.template_version).await?;
     let slot = interface.unwrap_or_else(|| active.to_owned());
     let values = [(Parameter::SlotSets, format!("{active},{slot}")), (Parameter::PublicAddressSlots, slot)];

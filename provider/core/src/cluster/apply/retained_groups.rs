@@ -7,17 +7,17 @@ use starburst_schema::codes::stack::GROUPS_LEFT;
 use starburst_schema::fields::stack::ON_CONFLICT;
 
 use crate::cluster::Inputs;
+use crate::cluster::api::node_times::SLOW_HANDOVER;
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::generation;
-use crate::cluster::interruption::{interrupted, or_warn};
-use crate::cluster::node_times::SLOW_HANDOVER;
-use crate::cluster::plan::{blue_green, rolls};
-use crate::cluster::stack_groups;
+use crate::cluster::live::interruption::{interrupted, or_warn};
+use crate::cluster::live::stack_groups;
+use crate::cluster::plan::rolls;
 use crate::failure::{Advice, Failure, FailureKind, Message};
 use crate::ports::{CallError, CallResult, Group, Ports, Progress, Stack, until_cancelled};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
-use crate::template::{COORDINATORS, Feature, READY_STATUS, REMOVING_STATUS, STATUS_TAG};
+use crate::template::{COORDINATORS, READY_STATUS, REMOVING_STATUS, STATUS_TAG};
 use crate::time::{Millis, Timestamp};
 
 /// Each poll makes two calls.
@@ -39,7 +39,7 @@ pub async fn before_update(
         return Ok(());
     }
     // The stack engine joins this update if it is running already, and handles the operations of others.
-    let is_known = |stack: &Stack| generation::of(&stack.parameters) <= known;
+    let is_known = |stack: &Stack| generation::number(&stack.parameters) <= known;
     let may_wait = prior.has_pending_operation() || inputs.is(&ON_CONFLICT, "wait");
     let is_earlier_step =
         |stack: &Stack| status(stack).is_rollback() || may_wait && plan.replaces_nodes() && is_known(stack);
@@ -85,7 +85,7 @@ pub async fn after_rollback(ports: Ports<'_>, prior: &Prior) {
 /// # Errors
 /// The wait timed out, or an AWS call failed.
 pub async fn before_delete(ports: Ports<'_>, prior: &Prior, deadline: Timestamp) -> Result<(), Failure> {
-    if !Feature::BlueGreen.is_in(prior.private_state.template_version) {
+    if prior.private_state.template_version == 0 {
         return Ok(());
     }
     let may_retain = |stack: &Stack| generation::has_green_slots(&stack.parameters);
@@ -115,7 +115,7 @@ async fn idle_stack(
     deadline: Option<Timestamp>,
     waits_for: impl Fn(&Stack) -> bool,
 ) -> Result<Option<Stack>, Failure> {
-    let until = deadline.unwrap_or(ports.clock.now() + blue_green::duration(&prior.inputs).at_most);
+    let until = deadline.unwrap_or(ports.clock.now() + rolls::blue_green_duration(&prior.inputs).at_most);
     loop {
         let read = ports.cloud_formation.describe_stack(&prior.id).await.map_err(|error| from_call(&error))?;
         let Some(stack) = read.as_ref().filter(|stack| status(stack).is_busy()) else { return Ok(read) };
@@ -178,14 +178,14 @@ impl<'a> Removal<'a> {
 
     /// Deletes the retained groups that no query needs, and returns the names of all that exist.
     async fn poll(&mut self) -> CallResult<Vec<String>> {
-        let current = generation::of(&self.stack.parameters);
+        let current = generation::number(&self.stack.parameters);
         let groups = self.ports.auto_scaling.stack_groups(&self.stack.id).await?;
         let mut retained = stack_groups::retained(self.stack, &groups);
         let is_newer = |group: &Group| generation::of_group(group) > current;
         // A newer group can also belong to an update that somebody has started since.
         if retained.iter().any(|group| is_newer(group)) {
             let now = self.ports.cloud_formation.describe_stack(&self.stack.id).await?;
-            if now.is_none_or(|now| status(&now).is_busy() || generation::of(&now.parameters) != current) {
+            if now.is_none_or(|now| status(&now).is_busy() || generation::number(&now.parameters) != current) {
                 retained.retain(|group| !is_newer(group));
             }
         }

@@ -9,7 +9,7 @@ use crate::cluster::api::repair::Repair;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Applied, FailedApply, Prior};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::interruption::interrupted;
+use crate::cluster::live::interruption::interrupted;
 use crate::cluster::observe::drift;
 use crate::cluster::plan::repair;
 use crate::cluster::request::deployed;
@@ -111,7 +111,7 @@ async fn with_current_sizes(
     if changed.is_empty() {
         return Ok(None);
     }
-    deployed::with_parameters(ports, updated, &updated.inputs, stack, options, changed).await.map(Some)
+    deployed::with_parameters(ports, updated, stack, options, changed).await.map(Some)
 }
 
 /// Compares the stack again. What the change set has left becomes a warning, so that the next plan is empty.

@@ -9,8 +9,8 @@ use crate::cluster::api::Prior;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::inputs_of;
+use crate::cluster::live::stack_groups;
 use crate::cluster::plan::rolls;
-use crate::cluster::stack_groups;
 use crate::cluster::workers::owner::Owner;
 use crate::failure::Failure;
 use crate::ports::{Ports, Stack};
@@ -25,10 +25,8 @@ pub async fn current(ports: Ports<'_>, prior: &Prior, stack: &Stack) -> Result<B
         Some(group) if group.desired > 0 || owner != Owner::Program => owner.within(group.desired.max(1)),
         _ => rolls::nodes(Role::Worker, &deployed),
     };
-    let version = prior.private_state.template_version;
-    let workers = rolls::batches_of(Role::Worker, &inputs, version, count, false);
-    let coordinators =
-        rolls::batches_of(Role::Coordinator, &inputs, version, rolls::nodes(Role::Coordinator, &deployed), false);
+    let workers = rolls::batches_of(Role::Worker, &inputs, count, false);
+    let coordinators = rolls::batches_of(Role::Coordinator, &inputs, rolls::nodes(Role::Coordinator, &deployed), false);
     let maximum = stack.parameters.get(Parameter::WorkersMaximum.name()).and_then(|text| text.parse().ok());
     let numbers = [
         (Parameter::WorkersMaximum, workers.max.max(maximum.unwrap_or(0))),

@@ -11,7 +11,7 @@ use super::{old_worker, stack_is_gone};
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::guard;
 use crate::cluster::inputs::generation::{self, BLUE_GREEN};
-use crate::cluster::interruption::{interrupted, unless_cancelled};
+use crate::cluster::live::interruption::{interrupted, unless_cancelled};
 use crate::cluster::observe::live_stack::LiveStack;
 use crate::cluster::plan::blue_green;
 use crate::cluster::request::builder::RequestBuilder;
@@ -55,7 +55,7 @@ pub async fn update(
         };
         if !changed.is_empty() {
             ports.progress.report(Progress::Info(Message::new(purpose)));
-            let first = deployed::with_parameters(ports, prior, inputs, &live.stack, request.clone(), changed).await?;
+            let first = deployed::with_parameters(ports, prior, &live.stack, request.clone(), changed).await?;
             undo_log.note_first_update();
             // After waiting for another operation, the copied values could be outdated.
             let first = Operation {
@@ -92,6 +92,6 @@ fn green_slots(prior: &Prior, plan: &Plan, live: &LiveStack) -> Option<BTreeMap<
     // If an earlier run has started to add them, the same request joins that update.
     let may_lack_them = !generation::has_green_slots(parameters) || live.status().is_busy();
     let is_needed = blue_green::adds_slots(prior, plan) || plan.is_blue_green() && may_lack_them;
-    let strategy = ROLLING_UPDATE_STRATEGY.parameter.filter(|_| is_needed && generation::of(parameters) == 0)?;
+    let strategy = ROLLING_UPDATE_STRATEGY.parameter.filter(|_| is_needed && generation::number(parameters) == 0)?;
     Some([(strategy.name.to_owned(), BLUE_GREEN.to_owned())].into())
 }

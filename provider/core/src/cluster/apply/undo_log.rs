@@ -3,7 +3,7 @@
 use super::{groups, leftover_versions};
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::interruption::or_warn;
+use crate::cluster::live::interruption::or_warn;
 use crate::cluster::request::{self};
 use crate::cluster::workers::after_update::SizesToRestore;
 use crate::cluster::workers::live::Scaled;

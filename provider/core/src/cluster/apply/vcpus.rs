@@ -7,11 +7,11 @@ use starburst_schema::Role;
 use crate::cluster::api::{Plan, Roll};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::observe::facts::Facts;
-use crate::cluster::plan::notes::counted;
 use crate::cluster::workers::capacity;
 use crate::failure::Message;
 use crate::ports::Ports;
 use crate::template::WORKERS;
+use crate::text::counted;
 
 /// Returns the preview's note, unless the update needs none or the instance types cannot be read.
 pub async fn note(ports: Ports<'_>, before: &Inputs, inputs: &Inputs, plan: &Plan, facts: &Facts) -> Option<Message> {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::usage::{Units, Usage};
-use crate::cluster::node_times::Estimate;
+use crate::cluster::api::node_times::Estimate;
 use crate::failure::Message;
 use crate::ports::{Price, Product, currency_prefix};
 

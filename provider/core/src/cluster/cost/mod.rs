@@ -16,11 +16,12 @@ use self::format::PriceList;
 use self::usage::{Network, Usage};
 use super::api::{Plan, Prior};
 use super::inputs::effective::Inputs;
-use super::request::derive::{self, DeriveContext};
+use super::plan::rolls;
+use super::request::derive;
+use super::request::derive_context::DeriveContext;
 use super::workers::live::Scaled;
 use super::workers::owner::{self, Owner};
 use crate::cluster::observe::facts::Facts;
-use crate::cluster::plan::blue_green;
 use crate::failure::Message;
 use crate::ports::{Group, Ports, Price, Product, Stack};
 use crate::template::VERSION;
@@ -42,7 +43,7 @@ pub struct Change<'a> {
 
 /// Returns the cost of a new cluster, or the cost difference of an update. Prices are not fetched if the usage is
 /// unchanged.
-pub async fn of(ports: Ports<'_>, change: Change<'_>) -> Vec<Message> {
+pub async fn notes(ports: Ports<'_>, change: Change<'_>) -> Vec<Message> {
     if change.plan.template.involves_custom() {
         return Vec::new();
     }
@@ -56,7 +57,7 @@ pub async fn of(ports: Ports<'_>, change: Change<'_>) -> Vec<Message> {
     let mut lines = if is_same { Vec::new() } else { format::lines(before.as_ref(), &after, prices.as_ref()) };
     if change.plan.is_blue_green() {
         let extra = after.of_generation(change.inputs, change.plan.workers);
-        lines.push(format::of_extra_nodes(&extra, blue_green::duration(change.inputs), prices.as_ref()));
+        lines.push(format::of_extra_nodes(&extra, rolls::blue_green_duration(change.inputs), prices.as_ref()));
     }
     lines
 }

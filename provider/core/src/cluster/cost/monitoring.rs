@@ -6,7 +6,7 @@ use starburst_schema::fields::monitoring::{ALARM_TOPIC_ARN, CLOUD_WATCH_METRICS}
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::{access, cache};
 use crate::cluster::plan::{alarms, rolls};
-use crate::template::Feature;
+use crate::old_stacks::features::Feature;
 
 /// Memory and disk, for each role.
 const OF_MACHINES: u64 = 2;

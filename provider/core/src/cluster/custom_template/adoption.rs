@@ -10,7 +10,7 @@ use super::names::Sources;
 use super::preview_notes::gets_other_template;
 use super::reading::CustomTemplate;
 use super::source::is_as_imported;
-use super::summary::{bundled_default, shortened_version, summary_of};
+use super::summary::{shortened_version, summary_of};
 use super::thrift;
 use super::values::{fit, ours};
 use crate::cluster::api::state::ClusterState;
@@ -20,6 +20,7 @@ use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::inputs::passwords::has_password;
 use crate::cluster::validate::takes;
 use crate::failure::Message;
+use crate::old_stacks::inline;
 use crate::path::Path;
 use crate::ports::{Stack, TemplateParameter, TemplateSummary};
 use crate::template::document;
@@ -112,9 +113,9 @@ pub fn kept_parameters(
 fn readable_parameters(summary: &TemplateSummary) -> Vec<TemplateParameter> {
     let mut parameters = summary.parameters.clone();
     if let Some(version) = shortened_version(summary) {
-        parameters.retain(|parameter| !version.carries_text(&parameter.name));
+        parameters.retain(|parameter| !inline::carries_text(&parameter.name));
         for parameter in parameters.iter_mut().filter(|parameter| parameter.default.is_none()) {
-            parameter.default = bundled_default(version, &parameter.name);
+            parameter.default = version.defaults.get(&parameter.name).cloned();
         }
     }
     parameters

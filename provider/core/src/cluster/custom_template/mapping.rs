@@ -7,7 +7,7 @@ use starburst_schema::{DERIVED, FIELDS, Field};
 
 use super::names::Sources;
 use super::reading::CustomTemplate;
-use super::summary::{bundled_default, shortened_version};
+use super::summary::shortened_version;
 use super::thrift;
 use super::values::fit;
 use crate::cluster::api::Prior;
@@ -169,9 +169,9 @@ fn row<'a>(
         || given.prior.is_some_and(|prior| was_filled(before, prior, given.inputs));
     if removed
         && parameter.default.is_none()
-        && let Some(text) = shortened_version(summary).and_then(|version| bundled_default(version, &parameter.name))
+        && let Some(text) = shortened_version(summary).and_then(|version| version.defaults.get(&parameter.name))
     {
-        return Row::fitted(parameter, ValueSource::Default, None, &text, parameter.no_echo);
+        return Row::fitted(parameter, ValueSource::Default, None, text, parameter.no_echo);
     }
     let is_on_stack = given.on_stack.is_some_and(|names| names.contains(&parameter.name));
     if is_on_stack && !(removed && parameter.default.is_some()) {

@@ -1,7 +1,7 @@
 //! Describes the effect of a change on a custom template's Auto Scaling groups, based on their update policies. Covers
 //! only groups that depend on a changed parameter.
 //!
-//! Source: AWS CloudFormation user guide, UpdatePolicy attribute; read November 2026.
+//! Source: AWS CloudFormation user guide, UpdatePolicy attribute.
 
 use std::collections::BTreeSet;
 

@@ -2,19 +2,15 @@
 
 use serde_json::Value as Json;
 
+use crate::old_stacks::inline;
+use crate::old_stacks::versions::{self, Version};
 use crate::ports::{TemplateParameter, TemplateSummary};
 use crate::template::document::Tree;
-use crate::template::{self, Version};
 
-/// Returns the version of the bundled template that this is a shortened copy of.
-pub fn shortened_version(summary: &TemplateSummary) -> Option<Version> {
-    let mut versions = (1..=template::VERSION).rev().filter_map(template::version);
-    versions.find(|version| summary.parameter(&format!("{}0", version.script_parameter_prefix())).is_some())
-}
-
-/// Returns the default of a parameter in the full form of a bundled template. The shortened form omits most.
-pub fn bundled_default(version: Version, parameter: &str) -> Option<String> {
-    version.tree()?["Parameters"][parameter].get("Default").map(plain)
+/// Returns the newest version of the bundled template that this can be an inline copy of.
+pub fn shortened_version(summary: &TemplateSummary) -> Option<&'static Version> {
+    let has_script = |number: &u32| summary.parameter(&inline::first_script_parameter(*number)).is_some();
+    (3..=6).rev().find(has_script).and_then(versions::find)
 }
 
 /// Returns the summary that CloudFormation would return. Capabilities are inferred from resource types and names;

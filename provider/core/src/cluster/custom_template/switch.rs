@@ -2,7 +2,7 @@
 //! in both templates are updated, those only in the new one are created, and those only in the old one are deleted
 //! last.
 //!
-//! Source: AWS CloudFormation user guide, updating stacks and DeletionPolicy attribute; read November 2026.
+//! Source: AWS CloudFormation user guide, updating stacks and DeletionPolicy attribute.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +15,10 @@ use super::summary::plain;
 use crate::cluster::api::{Harm, NoteTopic, Notes};
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::ports::{ParameterValue, Stack, StackRequest, StackResource, TemplateSource};
-use crate::template::document::{self, Tree};
-use crate::template::expected::{self, Expected};
+use crate::ports::{ParameterValue, Stack, StackRequest, StackResource};
+use crate::template::document::Tree;
+use crate::template::expected::Expected;
 use crate::template::resource_types::is_stateful;
-use crate::template::{MAX_BODY_BYTES, VERSION};
 
 /// Maximum number of names listed in one line.
 const MAX_NAMES: usize = 12;
@@ -60,13 +59,7 @@ pub fn retyped(before: &Before, next: &Tree, custom: bool) -> Option<Violation> 
 
 /// Returns the preview notes for a template switch; none if both templates have the same resources.
 #[must_use]
-pub fn switch_notes(
-    before: &Before,
-    custom: Option<&CustomTemplate>,
-    version: u32,
-    request: &StackRequest,
-    region: &str,
-) -> Notes {
+pub fn switch_notes(before: &Before, custom: Option<&CustomTemplate>, request: &StackRequest, region: &str) -> Notes {
     let text = |(name, value): (&String, &ParameterValue)| match value {
         ParameterValue::Text(text) | ParameterValue::Secret(text) => Some((name.clone(), text.clone())),
         ParameterValue::Previous => Some((name.clone(), before.stack.parameters.get(name)?.clone())),
@@ -74,12 +67,7 @@ pub fn switch_notes(
     let parameters = request.parameters.iter().filter_map(text).collect();
     let stack = Stack { parameters, ..before.stack.clone() };
     let next = match custom.map(|custom| &custom.tree) {
-        None => match &request.template {
-            TemplateSource::Text(text) if text.body.len() <= MAX_BODY_BYTES => {
-                Expected::over(document::tree(&text.body).unwrap_or_default(), &stack, region)
-            }
-            _ => Expected::new(version, &stack, region),
-        },
+        None => Expected::new(&stack, region),
         // Macros create resources that the template body does not show.
         Some(Some(tree)) if tree["Transform"].is_null() => Expected::over_ref(tree, &stack, region),
         Some(_) => return unknown_switch_notes(before),
@@ -111,8 +99,8 @@ pub fn to_bundled(tree: &Tree) -> Vec<Message> {
         ..StackResource::default()
     };
     let before = Before { resources: all.map(resource).collect(), tree: Some(tree.clone()), ..Before::default() };
-    let refused = retyped(&before, expected::tree(VERSION), false).map(|found| found.message);
-    let lines = notes(&before, &Expected::new(VERSION, &Stack::default(), "").resources());
+    let refused = retyped(&before, crate::template::tree(), false).map(|found| found.message);
+    let lines = notes(&before, &Expected::new(&Stack::default(), "").resources());
     refused.into_iter().chain(lines.effects().cloned()).collect()
 }
 

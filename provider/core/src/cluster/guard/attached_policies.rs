@@ -7,8 +7,8 @@ use starburst_schema::fields::{ec2, stack};
 use crate::cluster::api::Prior;
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::failure::{Advice, Failure, FailureKind, Message};
+use crate::old_stacks::versions;
 use crate::ports::{CallErrorKind, CallResult, Ports};
-use crate::template::{self, expected};
 
 /// Returns the failure for these policies.
 pub fn refusal(policies: Vec<Message>) -> Failure {
@@ -16,13 +16,13 @@ pub fn refusal(policies: Vec<Message>) -> Failure {
         Message::new("the cluster was not deleted, because policies that others gave to its roles would block that");
     let advice = Message::new("if automation attaches a managed policy, add it to ")
         .field(&ec2::MANAGED_POLICY_ARNS)
-        .text(", which needs template version 6, and first apply only that change");
+        .text(", and first apply only that change");
     Failure { hints: policies, ..Failure::new(FailureKind::Refused, &POLICY_ATTACHED, summary) }.hint(advice)
 }
 
 /// Describes each policy, with the command that removes it. Only the policies of a bundled template are known.
 pub async fn blocking_policies(ports: Ports<'_>, prior: &Prior) -> CallResult<Vec<Message>> {
-    if prior.inputs.uses_custom_template() || template::version(prior.private_state.template_version).is_none() {
+    if prior.inputs.uses_custom_template() || versions::find(prior.private_state.template_version).is_none() {
         return Ok(Vec::new());
     }
     let resources = ports.cloud_formation.stack_resources(&prior.id).await?;
@@ -54,17 +54,7 @@ pub async fn blocking_policies(ports: Ports<'_>, prior: &Prior) -> CallResult<Ve
 
 /// Returns whether any version of the template has an inline policy of this name.
 fn is_in_template(name: &str) -> bool {
-    let resources =
-        (1..=template::VERSION).rev().filter_map(|version| expected::tree(version)["Resources"].as_object());
-    resources.flatten().any(|(_, resource)| {
-        let properties = &resource["Properties"];
-        properties["Policies"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .chain([properties])
-            .any(|policy| policy["PolicyName"] == name)
-    })
+    versions::released().iter().chain([versions::current()]).any(|version| version.policies.contains(name))
 }
 
 fn describe(role: &str, policy: &str, command: &str, option: &str) -> Message {

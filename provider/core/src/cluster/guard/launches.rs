@@ -8,7 +8,7 @@ use starburst_schema::fields::ec2::{IMAGE_ID, IMAGE_REFRESH, WORKER_IMAGE_ID};
 use starburst_schema::fields::stack::TEMPLATE_PARAMETERS;
 use starburst_schema::{FIELDS, NODE_GROUPS};
 
-use super::request::{Comparison, Findings};
+use super::comparison::{Comparison, Findings};
 use crate::cluster::api::{Context, NoteTopic};
 use crate::cluster::custom_template::announced_groups;
 use crate::cluster::inputs::instance_types::architecture_of;
@@ -106,7 +106,7 @@ fn images<'a>(comparison: &'a Comparison<'_>, rolled: &BTreeSet<&str>) -> BTreeM
     let Comparison { prior, inputs, plan, live, ref impact, .. } = *comparison;
     let are_known =
         [&IMAGE_ID, &WORKER_IMAGE_ID, &IMAGE_REFRESH].iter().all(|field| !inputs.written(field).is_unknown());
-    let repair = repair::of(prior, inputs, plan);
+    let repair = repair::planned(prior, inputs, plan);
     let mut images = BTreeMap::<&str, Users<'_>>::new();
     for (id, (old, new)) in &impact.images {
         let is_rolled = rolled.contains(id.as_str());

@@ -16,6 +16,7 @@
 
 mod attached_policies;
 mod blockers;
+pub(super) mod comparison;
 mod files;
 mod launches;
 mod old_cluster;
@@ -36,11 +37,11 @@ pub(super) use self::blockers::blockers;
 pub use self::files::PlannedFiles;
 pub use self::protection::unchecked_replacement;
 pub use self::successor::Successor;
-use super::account;
 use super::api::{CheckRequest, Context, Plan, Prior, Replaces, Requester, Settings, StackNaming};
 use super::inputs::effective::Inputs;
 use super::inputs::parameters::inputs_of;
-use super::interruption::unless_cancelled;
+use super::live::account;
+use super::live::interruption::unless_cancelled;
 use super::observe::facts::Facts;
 use super::observe::provisioned_product::{self, Action};
 use super::observe::read::existing_stack;

@@ -4,62 +4,21 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use serde_json::Value as Json;
-use starburst_schema::codes::input::NOT_CHECKED;
 
+use super::comparison::{Comparison, Findings};
 use super::{launches, refuse, shortened, unplanned};
-use crate::cluster::api::{Notes, Plan, Prior, Roll};
+use crate::cluster::api::{Plan, Prior};
 use crate::cluster::custom_template::{CustomTemplate, Source};
-use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks;
 use crate::cluster::observe::live_stack::LiveStack;
 use crate::cluster::observe::status_notice::is_dead_end;
 use crate::cluster::request::builder::RequestBuilder;
-use crate::cluster::request::deployed;
-use crate::failure::{Failure, Message, Violation};
-use crate::path::Path;
+use crate::failure::Failure;
 use crate::ports::{ParameterValue, Stack, StackRequest, TemplateSource};
 use crate::stack::Goal;
-use crate::template::impact::{self, Impact, NO_ECHO};
+use crate::template::impact::{self, NO_ECHO};
 use crate::template::resource_types::NESTED_STACK;
 use crate::template::{self, document};
-
-/// What the comparison adds to the plan.
-#[derive(Default)]
-pub struct Findings {
-    pub notes: Notes,
-    pub violations: Vec<Violation>,
-    /// Rolling updates that revert an outside change.
-    pub rolls: Vec<Roll>,
-    /// The names of all groups whose nodes the request replaces.
-    pub replaced_groups: Vec<String>,
-}
-
-impl Findings {
-    pub fn add_to(self, plan: &mut Plan) {
-        plan.notes.append(self.notes);
-        plan.violations.extend(self.violations);
-        plan.repair_rolls.extend(self.rolls);
-    }
-
-    pub(super) fn not_checked(&mut self, what: impl Into<String>, instead: impl Into<String>) {
-        self.violations.push(Violation::warning(&NOT_CHECKED, Path::root(), Message::new(what), Message::new(instead)));
-    }
-}
-
-/// An update, and what its request does to the live stack.
-pub(super) struct Comparison<'a> {
-    pub prior: &'a Prior,
-    pub inputs: &'a Inputs,
-    pub plan: &'a Plan,
-    pub custom: Option<&'a CustomTemplate>,
-    pub live: &'a LiveStack,
-    /// The template of the request.
-    pub template: &'a Json,
-    /// The stack with the parameters of the request.
-    pub sent: Stack,
-    pub region: String,
-    pub impact: Impact,
-}
 
 /// Admits a request that does no more than its plan announces, and whose nodes can be launched and terminated. A busy
 /// stack passes: the apply either joins its operation, or waits and asks again.
@@ -71,9 +30,9 @@ pub async fn admit(update: RequestBuilder<'_>, live: &LiveStack, request: &Stack
     let mut findings = Findings::default();
     let Some(prior) = update.prior.filter(|prior| is_compared(prior, plan, live)) else { return Ok(findings) };
     let custom = facts.custom_template.as_ref();
-    let Some([old, new]) = templates(prior, live, custom, request, &mut findings) else { return Ok(findings) };
-    let (sent, region) = (sent_stack(&live.stack, request), context.ports.identity.region());
-    let mut impact = impact::of((&old, &live.stack), (&new, &sent), &region);
+    let Some([old, new]) = templates(live, custom, request, &mut findings) else { return Ok(findings) };
+    let (sent, region) = (sent_stack(&live.stack, request, custom.is_some()), context.ports.identity.region());
+    let mut impact = impact::between((&old, &live.stack), (&new, &sent), &region);
     let is_emptied = |id: &String| impact.resized.get(id).is_some_and(|(_, size)| *size == 0);
     impact.replaced.retain(|id, _| live.has_nodes(id) && !is_emptied(id));
     findings.replaced_groups.extend(impact.replaced.keys().filter_map(|id| Some(live.group(id)?.name.clone())));
@@ -95,9 +54,8 @@ fn is_compared(prior: &Prior, plan: &Plan, live: &LiveStack) -> bool {
     !resumes && !is_dead_end(&live.status()) && !live.status().is_busy()
 }
 
-/// Returns the live template and that of the request. For one that cannot be read, the closest known one stands in.
+/// Returns the live template and that of the request. If one cannot be read, the other stands in.
 fn templates<'a>(
-    prior: &Prior,
     live: &'a LiveStack,
     custom: Option<&'a CustomTemplate>,
     request: &StackRequest,
@@ -115,7 +73,6 @@ fn templates<'a>(
         }
         (_, TemplateSource::Previous) => None,
         (Some(custom), _) => custom.tree.as_ref().map(Cow::Borrowed),
-        (None, TemplateSource::Text(text)) => parse(&text.body),
         (None, TemplateSource::Body(text) | TemplateSource::Hosted { text, .. }) => parse(text),
         (None, TemplateSource::Url(_)) => None,
     };
@@ -126,11 +83,7 @@ fn templates<'a>(
                 format!("the stack's template was not compared with the request's: {why}"),
                 ONLY_PARAMETERS,
             );
-            let bundled = template::version(prior.private_state.template_version).and_then(|version| {
-                let parameters = deployed::parameters(version, &live.stack, BTreeMap::new());
-                parse(&version.for_request(&parameters, &Json::Null).body)
-            });
-            bundled.or_else(|| new.clone())?
+            new.clone()?
         }
     };
     let new = new.unwrap_or_else(|| old.clone());
@@ -155,7 +108,7 @@ fn only_aws_evaluates(template: &Json) -> Vec<&'static str> {
 }
 
 /// Returns the stack as the request leaves it. A value that AWS hides counts as unchanged, unless it is emptied.
-fn sent_stack(live: &Stack, request: &StackRequest) -> Stack {
+fn sent_stack(live: &Stack, request: &StackRequest, is_custom: bool) -> Stack {
     let value = |(name, value): (&String, &ParameterValue)| {
         let current = live.parameters.get(name);
         let text = match value {
@@ -166,9 +119,9 @@ fn sent_stack(live: &Stack, request: &StackRequest) -> Stack {
         };
         Some((name.clone(), text.clone()))
     };
-    let mut parameters = BTreeMap::from_iter(request.parameters.iter().filter_map(value));
-    if let TemplateSource::Text(text) = &request.template {
-        parameters.extend(text.parameters.clone());
-    }
+    let is_bundled = matches!(request.template, TemplateSource::Hosted { .. }) && !is_custom;
+    let declared = template::tree()["Parameters"].as_object().filter(|_| is_bundled).into_iter().flatten();
+    let emptied = declared.filter(|(_, one)| one["Default"] == "").map(|(name, _)| (name.clone(), String::new()));
+    let parameters = BTreeMap::from_iter(emptied.chain(request.parameters.iter().filter_map(value)));
     Stack { id: live.id.clone(), name: live.name.clone(), parameters, ..Stack::default() }
 }

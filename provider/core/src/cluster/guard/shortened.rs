@@ -1,24 +1,26 @@
-//! A copy of the shortened bundled template lacks the features that were off, and can have values built in. This
+//! A copy of an old, shortened bundled template lacks the features that were off, and can have values built in. This
 //! refuses the changes that it would ignore.
 
 use starburst_schema::codes::input::VALUE_NOT_TAKEN;
 use starburst_schema::{DERIVED, FIELDS};
 
-use super::request::{Comparison, Findings};
+use super::comparison::{Comparison, Findings};
 use crate::cluster::custom_template::shortened_version;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::Stack;
 use crate::template::document::mentioned;
-use crate::template::expected::{self, Expected};
+use crate::template::expected::Expected;
 
 const REMEDY: &str = "make your edits in the full template, which the provider's command `template` prints";
 
 /// Compares the effect of each changed input with that in the full template.
 pub fn check(comparison: &Comparison<'_>, findings: &mut Findings) {
     let Comparison { plan, custom, live, template, ref sent, ref region, .. } = *comparison;
-    let Some(version) = custom.and_then(|custom| shortened_version(&custom.summary)) else { return };
-    let full = expected::tree(version.number);
+    if custom.and_then(|custom| shortened_version(&custom.summary)).is_none() {
+        return;
+    }
+    let full = crate::template::tree();
     let [used, used_in_full] = [template, full]
         .map(|tree| Vec::from_iter(["Resources", "Conditions"].iter().flat_map(|part| mentioned(&tree[part]))));
     let switches = |tree, stack: &Stack| {

@@ -7,7 +7,7 @@ use starburst_schema::codes::refused::UNPLANNED;
 use starburst_schema::fields::{ec2, stack};
 use starburst_schema::{Effect, FIELDS, Field, NODE_GROUPS, Role};
 
-use super::request::{Comparison, Findings};
+use super::comparison::{Comparison, Findings};
 use crate::cluster::api::{Harm, NoteTopic};
 use crate::cluster::custom_template::{self, Source};
 use crate::cluster::inputs::generation;
@@ -15,11 +15,12 @@ use crate::cluster::plan::{blue_green, notes, rolls};
 use crate::cluster::request::inline_policies::predicted_stack;
 use crate::cluster::workers::owner::{self, Owner};
 use crate::failure::{Advice, Failure, FailureKind, Message};
+use crate::old_stacks::versions;
 use crate::path::Path;
+use crate::template::WORKERS;
 use crate::template::expected::{self, Expected};
 use crate::template::impact::{self, Impact, NO_ECHO};
 use crate::template::resource_types::{GROUP, VPC_ENDPOINT, is_stateful};
-use crate::template::{self, NEWEST, WORKERS};
 
 /// Refuses or announces the unplanned effects. `secrets` are hidden in the messages.
 pub fn check(comparison: &Comparison<'_>, secrets: &[String], findings: &mut Findings) -> Result<(), Failure> {
@@ -68,18 +69,17 @@ fn remove_planned_of_bundled(comparison: &Comparison<'_>, rest: &mut Impact) {
         let may_shrink = !has_known_size || rolls::nodes(role, inputs) < rolls::nodes(role, &prior.inputs);
         rest.resized.retain(|id, _| id != group.logical_id || !may_shrink);
     }
-    let version = template::version(prior.private_state.template_version).unwrap_or(NEWEST);
+    let version = versions::find(prior.private_state.template_version).unwrap_or_else(versions::current);
     // An update that was rolled back can leave the second set of slots, which no node has used.
-    let is_unused = |id: &str| id.starts_with("Green") && generation::of(&live.stack.parameters) == 0;
+    let is_unused = |id: &str| id.starts_with("Green") && generation::number(&live.stack.parameters) == 0;
     rest.lost.retain(|id, kind| !version.can_create(id) || (is_stateful(kind) || kind == GROUP) && !is_unused(id));
     if rest.lost.is_empty() {
         return;
     }
     let stored = predicted_stack(&prior.inputs, prior.private_state.derived.clone(), "", &comparison.region);
-    let in_state = Expected::new(version.number, &stored, &comparison.region).resources();
-    let switched = BTreeSet::from_iter(expected::switched_by(version.number, &plan.changed_parameters()));
-    let changes_version = plan.template.other_version().is_some();
-    rest.lost.retain(|id, _| !(in_state.contains_key(id) && (changes_version || switched.contains(id))));
+    let in_state = Expected::new(&stored, &comparison.region).resources();
+    let switched = BTreeSet::from_iter(expected::switched_by(&plan.changed_parameters()));
+    rest.lost.retain(|id, _| !(in_state.contains_key(id) && switched.contains(id)));
 }
 
 /// What follows from the program's own changes is planned. Only the template shows it, so it is announced here.
@@ -90,7 +90,7 @@ fn remove_planned_of_custom(comparison: &Comparison<'_>, rest: &mut Impact, find
         findings.notes.add(NoteTopic::Unknown, [Message::new(note)]);
     }
     let stored = custom_template::stack_in_state(prior, &custom.summary, &live.stack, &comparison.sent);
-    let mut planned = impact::of((template, &stored), (template, &comparison.sent), &comparison.region);
+    let mut planned = impact::between((template, &stored), (template, &comparison.sent), &comparison.region);
     let announced = custom_template::announced_groups(custom, inputs, plan);
     rest.replaced.retain(|id, _| !announced.contains(&id.as_str()));
     rest.lost.retain(|id, kind| {

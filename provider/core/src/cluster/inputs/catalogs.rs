@@ -1,10 +1,11 @@
 //! Builds Trino's property files from the `catalogs` input and encodes them for the nodes. Each node fills in the
 //! values that only it knows, such as the metastore address.
 //!
-//! Source of the properties: Trino's documentation, the page of each connector and "Metastores"; read December 2026.
+//! Source of the properties: Trino's documentation, the page of each connector and "Metastores".
 
 use std::collections::BTreeSet;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use starburst_schema::fields::catalogs::{ANY, CATALOGS};
 use starburst_schema::fields::hive_metastore;
 use starburst_schema::format::host_and_port;
@@ -13,10 +14,11 @@ use super::connectors::{Connector, connectors};
 use super::effective::Inputs;
 use super::passwords;
 use super::properties::escape;
+use crate::old_stacks::features::Feature;
 use crate::partition;
 use crate::path::Path;
 use crate::stack::token::sha256;
-use crate::template::{Feature, SHORT_DIGEST_LENGTH};
+use crate::template::SHORT_DIGEST_LENGTH;
 use crate::value::Value;
 
 /// Value of the `CatalogManagement` parameter when Trino applies catalog changes without a restart.
@@ -234,7 +236,7 @@ fn with_login(mut lines: Vec<Line>) -> Vec<Line> {
 #[must_use]
 pub fn for_nodes(inputs: &Inputs, version: u32) -> Inputs {
     let mut sent = with_secret_references(inputs, version);
-    for one in connectors(inputs.written(&CATALOGS)).iter().filter(|_| Feature::MySqlPublicKey.is_in(version)) {
+    for one in connectors(inputs.written(&CATALOGS)).iter().filter(|_| version > 0) {
         if one.form == "mysql" && one.value("tls").as_text() == Some("off") {
             sent.put(&one.path().key("tls"), Value::text(OFF_WITH_PUBLIC_KEY));
         }
@@ -338,14 +340,9 @@ fn escaped(value: &str) -> String {
 
 /// Percent-encodes a name for use in a URL.
 fn percent_encoded(name: &str) -> String {
-    let byte = |byte: u8| {
-        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
-            char::from(byte).to_string()
-        } else {
-            format!("%{byte:02X}")
-        }
-    };
-    name.bytes().map(byte).collect()
+    // Source: RFC 3986, unreserved characters.
+    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
+    utf8_percent_encode(name, ENCODED).to_string()
 }
 
 #[cfg(test)]
@@ -364,10 +361,12 @@ mod tests {
     }
 
     #[test]
-    fn mysql_without_tls_gets_the_public_key_from_version_6() {
+    fn mysql_without_tls_gets_the_public_key() {
         let inputs = inputs("none", &json!({ "mysql": { "host": "db", "userName": "trino", "tls": "off" } }));
-        assert!(text(&for_nodes(&inputs, 5)).contains("//db:3306?sslMode=DISABLED|"));
-        assert!(text(&for_nodes(&inputs, 6)).contains("//db:3306?sslMode=DISABLED&allowPublicKeyRetrieval=true|"));
+        assert!(
+            text(&for_nodes(&inputs, crate::template::VERSION))
+                .contains("//db:3306?sslMode=DISABLED&allowPublicKeyRetrieval=true|")
+        );
     }
 
     #[test]

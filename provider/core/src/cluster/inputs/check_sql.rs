@@ -2,6 +2,7 @@
 //! `blue_green/checks.py`. Source: Trino 483, `SqlBase.g4`.
 
 use crate::template::CHECK_KEYWORDS;
+use crate::text::decode;
 
 /// The start and end of comments, of strings and of quoted names. A doubled quote reads like two strings in a row.
 const DELIMITERS: [(&str, &str); 5] = [("--", "\n"), ("/*", "*/"), ("'", "'"), ("\"", "\""), ("$$", "$$")];
@@ -29,7 +30,7 @@ pub enum Mistake {
 
 /// Returns the first mistake of a check.
 pub fn mistake(sql: &str) -> Option<Mistake> {
-    let code = match code(sql.trim_start_matches('\u{feff}')) {
+    let code = match code(&decode(sql.as_bytes())) {
         Ok(code) => code,
         Err(line) => return Some(Mistake::Unclosed { line }),
     };
@@ -42,15 +43,8 @@ pub fn mistake(sql: &str) -> Option<Mistake> {
     } else if let Some(at) = statement.find(';') {
         Some(Mistake::SecondStatement { line: line(at) })
     } else {
-        table_function(statement, &["("]).map(|at| Mistake::TableFunction { line: line(at) })
+        table_function(statement).map(|at| Mistake::TableFunction { line: line(at) })
     }
-}
-
-/// Returns whether a correct check only passes on nodes that skip comments and quoted text.
-pub fn needs_comment_support(sql: &str) -> bool {
-    let is_filler = |character: char| character.is_whitespace() || character == ';';
-    let ends_early = code(sql.trim_end_matches(is_filler)).is_ok_and(|code| code.contains(';'));
-    !starts_with_keyword(sql) || table_function(sql, &["(", "/*", "--"]).is_some() || ends_early
 }
 
 /// Replaces each comment with a space and each quoted text with `?`, and keeps their line breaks. The error is the line
@@ -87,12 +81,12 @@ fn starts_with_keyword(sql: &str) -> bool {
     CHECK_KEYWORDS.split(", ").any(|keyword| keyword.eq_ignore_ascii_case(word))
 }
 
-/// Returns the position of the keyword `TABLE` before one of these texts.
-fn table_function(sql: &str, followers: &[&str]) -> Option<usize> {
+/// Returns the position of the keyword `TABLE` before a parenthesis.
+fn table_function(sql: &str) -> Option<usize> {
     let sql = sql.to_ascii_uppercase();
     let is_call = |(at, word): &(usize, &str)| {
         let rest = sql[at + word.len()..].trim_start();
-        !sql[..*at].ends_with(is_word) && followers.iter().any(|next| rest.starts_with(next))
+        !sql[..*at].ends_with(is_word) && rest.starts_with('(')
     };
     sql.match_indices("TABLE").find(is_call).map(|(at, _)| at)
 }
@@ -115,16 +109,9 @@ mod tests {
     }
 
     #[test]
-    fn older_nodes_take_a_comment_only_inside_the_query() {
-        for (sql, is_needed) in [
-            ("SELECT 1 -- one\n;\n", false),
-            ("SELECT ';'", false),
-            ("-- one\nSELECT 1", true),
-            ("\u{feff}SELECT 1", true),
-            ("SELECT 1; -- one", true),
-            ("SELECT 'table (a)'", true),
-        ] {
-            assert_eq!((mistake(sql), needs_comment_support(sql)), (None, is_needed), "{sql}");
+    fn comments_and_quoted_text_are_no_mistake() {
+        for sql in ["SELECT ';'", "-- one\nSELECT 1", "\u{feff}SELECT 1", "SELECT 1; -- one", "SELECT 'table (a)'"] {
+            assert_eq!(mistake(sql), None, "{sql}");
         }
     }
 }

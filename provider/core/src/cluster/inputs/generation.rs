@@ -20,7 +20,7 @@ pub fn is_enabled(inputs: &Inputs) -> bool {
 
 /// Returns the generation in a stack's parameters, or in the derived ones.
 #[must_use]
-pub fn of(parameters: &BTreeMap<String, String>) -> u32 {
+pub fn number(parameters: &BTreeMap<String, String>) -> u32 {
     parameters.get(DerivedParameter::NodeGeneration.name()).and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
@@ -40,5 +40,5 @@ pub const fn slots(generation: u32) -> &'static str {
 #[must_use]
 pub fn has_green_slots(parameters: &BTreeMap<String, String>) -> bool {
     let strategy = ROLLING_UPDATE_STRATEGY.parameter.and_then(|parameter| parameters.get(parameter.name));
-    of(parameters) > 0 || strategy.is_some_and(|strategy| strategy == BLUE_GREEN)
+    number(parameters) > 0 || strategy.is_some_and(|strategy| strategy == BLUE_GREEN)
 }

@@ -10,13 +10,13 @@ use crate::ports::LocalEntry;
 /// Returns a configuration folder's own group file.
 pub fn in_folder(entries: &[LocalEntry]) -> Option<&LocalEntry> {
     let provider = named_file(entries, "etc/group-provider.properties")?;
-    let provider = PropertyFile::parse(&String::from_utf8_lossy(&provider.content));
+    let provider = PropertyFile::parse(&provider.text());
     named_file(entries, provider.get("file.group-file")?)
 }
 
 /// Returns the lines with content, and their numbers.
 pub fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    let all = (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim));
+    let all = (1..).zip(text.lines().map(str::trim));
     all.filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
 }
 

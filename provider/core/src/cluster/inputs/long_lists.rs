@@ -30,8 +30,6 @@ pub static LISTS: [(&Field, &str); 6] = [
 
 /// One list that is too long for its parameter.
 pub struct LongList {
-    /// Its input.
-    pub field: &'static Field,
     /// Its parameter.
     pub parameter: &'static str,
     /// The URI of its object.
@@ -46,20 +44,19 @@ pub fn can_be_long(field: &Field) -> bool {
 }
 
 /// Returns the lists that are too long for their parameter.
-pub fn of(inputs: &Inputs, version: u32) -> Vec<LongList> {
+pub fn needed(inputs: &Inputs, version: u32) -> Vec<LongList> {
     let open = passwords::with_placeholders(inputs, version);
     let encoded = LISTS.iter().filter_map(|(field, name)| {
-        Some((*field, field.parameter?.name, *name, parameters::encode(field, open.written(field))?))
+        Some((field.parameter?.name, *name, parameters::encode(field, open.written(field))?))
     });
-    let all = encoded.chain([(&CATALOGS, FILES, CATALOG_FILES, catalogs::text(&catalogs::for_nodes(inputs, version)))]);
+    let all = encoded.chain([(FILES, CATALOG_FILES, catalogs::text(&catalogs::for_nodes(inputs, version)))]);
     let long = all.filter(|(.., text)| text.len() > MAX_PARAMETER_BYTES);
-    long.map(|(field, parameter, name, text)| LongList { field, parameter, uri: uri(inputs, name, &text), text })
-        .collect()
+    long.map(|(parameter, name, text)| LongList { parameter, uri: uri(inputs, name, &text), text }).collect()
 }
 
 /// Returns the lists that an update moves to another bucket.
 pub fn moved(prior: &Inputs, inputs: &Inputs, version: u32) -> Vec<LongList> {
-    if uploads::bucket(prior) == uploads::bucket(inputs) { Vec::new() } else { of(inputs, version) }
+    if uploads::bucket(prior) == uploads::bucket(inputs) { Vec::new() } else { needed(inputs, version) }
 }
 
 /// Returns the value of the parameter with the catalogs' files.

@@ -18,6 +18,7 @@ pub(crate) mod limits;
 pub mod local_files;
 pub(crate) mod long_lists;
 pub mod marks;
+pub mod mirror;
 pub(crate) mod ownership;
 pub mod parameters;
 pub mod passwords;

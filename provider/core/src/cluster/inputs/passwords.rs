@@ -12,10 +12,10 @@ use starburst_schema::{DerivedParameter, Field};
 use super::connectors::connectors;
 use super::effective::Inputs;
 use super::parameters::pair;
+use crate::old_stacks::features::Feature;
 use crate::path::{Casing, Path};
 use crate::ports::ParameterValue;
 use crate::stack::token::sha256;
-use crate::template::Feature;
 use crate::value::Value;
 
 /// The parameter that counts changes of the passwords. It is empty for a stack without any.
@@ -103,14 +103,14 @@ fn is_secret(name: &str, value: &str) -> bool {
 
 /// Returns the secret properties of one input.
 #[must_use]
-pub fn of(inputs: &Inputs, field: &Field) -> Vec<Password> {
+pub fn in_input(inputs: &Inputs, field: &Field) -> Vec<Password> {
     among(field, inputs.written(field))
 }
 
 /// Returns all secret properties.
 #[must_use]
 pub fn all(inputs: &Inputs) -> Vec<Password> {
-    PASSWORD_PARAMETERS.iter().flat_map(|(field, _)| of(inputs, field)).collect()
+    PASSWORD_PARAMETERS.iter().flat_map(|(field, _)| in_input(inputs, field)).collect()
 }
 
 /// Returns whether two values of an input differ in their passwords.
@@ -143,10 +143,12 @@ pub fn restore(known: &Inputs, inputs: &mut Inputs) {
 /// Returns the NoEcho parameters. `prior` contains the passwords that the stack currently has.
 pub fn parameters(inputs: &Inputs, prior: Option<&Inputs>) -> impl Iterator<Item = (String, ParameterValue)> {
     PASSWORD_PARAMETERS.iter().map(move |(field, parameter)| {
-        let passwords = of(inputs, field);
+        let passwords = in_input(inputs, field);
         let value = if passwords.is_empty() {
             ParameterValue::Text(String::new())
-        } else if passwords.iter().any(Password::is_kept) || prior.is_some_and(|prior| of(prior, field) == passwords) {
+        } else if passwords.iter().any(Password::is_kept)
+            || prior.is_some_and(|prior| in_input(prior, field) == passwords)
+        {
             ParameterValue::Previous
         } else if field.path == CATALOGS.path {
             let variables: BTreeMap<_, _> = passwords.iter().map(|one| (one.variable(), &one.value)).collect();

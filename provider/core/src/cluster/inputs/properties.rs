@@ -1,12 +1,13 @@
 //! Parsers of external strings: a Java properties file, and the ARN of a stack.
 //!
-//! Source of the format: Java Platform API, `java.util.Properties`, method `load(Reader)`; read November 2026.
+//! Source of the format: Java Platform API, `java.util.Properties`, method `load(Reader)`.
 
 use std::collections::BTreeMap;
 use std::iter::Peekable;
 use std::str::Chars;
 
 use crate::stack::arn;
+use crate::text::decode;
 
 /// Reads the text of a Java properties file, such as `alluxio-site.properties`: `key=value`, `key: value` or
 /// `key value`, comments after `#` and `!`, lines continued by a backslash at their end, `\t`, `\n`, `\r`, `\f` and
@@ -16,7 +17,9 @@ use crate::stack::arn;
 /// Returns the line number and the problem: a missing key or an invalid escape.
 pub fn parse_alluxio_properties(text: &str) -> Result<BTreeMap<String, String>, String> {
     let pair = |entry: Entry| (entry.name, entry.value);
-    entries(text).map(|entry| entry.map(pair).map_err(|(line, why)| format!("line {line}: {why}"))).collect()
+    entries(&decode(text.as_bytes()))
+        .map(|entry| entry.map(pair).map_err(|(line, why)| format!("line {line}: {why}")))
+        .collect()
 }
 
 /// The properties that Java can read in a file, without whitespace around their values.
@@ -51,7 +54,7 @@ pub struct Entry {
 
 /// Returns each property in the order of the file, or its line and why it cannot be read.
 pub fn entries(text: &str) -> impl Iterator<Item = Result<Entry, (usize, String)>> + use<> {
-    logical_lines(text.trim_start_matches('\u{feff}')).into_iter().map(|Line { number, text }| {
+    logical_lines(text).into_iter().map(|Line { number, text }| {
         entry(&text).map(|(name, value)| Entry { line: number, name, value }).map_err(|why| (number, why))
     })
 }

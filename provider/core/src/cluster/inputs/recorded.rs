@@ -8,7 +8,6 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks;
 use crate::cluster::inputs::parameters::plain_json;
 use crate::path::Path;
-use crate::template::Feature;
 
 /// The key of the list of those [`PINNABLE`] inputs that the program sets.
 pub const PINNED: &str = "pinned";
@@ -27,20 +26,19 @@ static DESCRIBED: [&Field; 6] = [
 
 /// Returns the inputs that the stack does not otherwise store, by path. Secrets are left out.
 #[must_use]
-pub fn settings(inputs: &Inputs, version: u32) -> Json {
-    let records_pins = Feature::RecordsOrigin.is_in(version);
+pub fn settings(inputs: &Inputs) -> Json {
     let is_recorded = |field: &Field| {
         let selects_template = field.path.starts_with(stack::TEMPLATE_PREFIX) && field.effect != Effect::Operational;
         field.parameter.is_none()
             && !field.is_secret()
             && DESCRIBED.iter().all(|described| described.path != field.path)
-            && (!selects_template || records_pins && field.path == stack::TEMPLATE_VERSION.path)
+            && (!selects_template || field.path == stack::TEMPLATE_VERSION.path)
             && !marks::is_marked(inputs, &Path::from(field))
     };
     let value = |field: &&Field| Some((field.path.to_owned(), plain_json(inputs.written(field))?));
     let mut recorded = Map::from_iter(FIELDS.iter().filter(|field| is_recorded(field)).filter_map(value));
     let pinned = Vec::from_iter(PINNABLE.iter().filter(|field| inputs.is_written(field)).map(|field| field.path));
-    if records_pins && !pinned.is_empty() {
+    if !pinned.is_empty() {
         recorded.insert(PINNED.to_owned(), pinned.into());
     }
     Json::Object(recorded)

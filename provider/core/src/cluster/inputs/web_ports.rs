@@ -8,20 +8,14 @@ use starburst_schema::{DerivedParameter, Field};
 
 use super::effective::Inputs;
 use super::{access, passwords};
-use crate::template::Feature;
 
 /// The template parameter that opens or closes the ports.
 pub const PARAMETER: &str = DerivedParameter::AlluxioWebPorts.name();
 
-/// Returns whether Trino requires authentication. Access control inputs imply authentication, which may come from a
-/// configuration folder.
-pub fn has_login(inputs: &Inputs, template_version: u32) -> bool {
-    if Feature::FailsClosed.is_in(template_version) { access::has_rules(inputs) } else { access::has_login(inputs) }
-}
-
-/// Returns whether the ports are closed because Trino requires authentication.
-pub fn are_behind_login(inputs: &Inputs, template_version: u32) -> bool {
-    has_login(inputs, template_version) && !inputs.is_written(&EXTERNAL_ACCESS_CIDRS)
+/// Returns whether the ports are closed because Trino requires authentication. Access control inputs imply that, although
+/// the login may come from a configuration folder.
+pub fn are_behind_login(inputs: &Inputs) -> bool {
+    access::has_rules(inputs) && !inputs.is_written(&EXTERNAL_ACCESS_CIDRS)
 }
 
 fn is_hidden(name: &str) -> bool {
@@ -49,7 +43,7 @@ pub fn exposed_secret_input(inputs: &Inputs) -> Option<&'static Field> {
     [
         (&SECRET_PROPERTIES, secret.as_map().is_some_and(|map| !map.keys().all(|name| is_hidden(name)))),
         (&SECRET_PROPERTIES_SECRET_ARN, inputs.is_written(&SECRET_PROPERTIES_SECRET_ARN)),
-        (&PROPERTIES, passwords::of(inputs, &PROPERTIES).iter().any(|password| !is_hidden(&password.name))),
+        (&PROPERTIES, passwords::in_input(inputs, &PROPERTIES).iter().any(|password| !is_hidden(&password.name))),
     ]
     .into_iter()
     .find_map(|(field, is_shown)| is_shown.then_some(field))

@@ -11,6 +11,7 @@ use crate::cluster::inputs::ownership::CLUSTER_TAG;
 use crate::cluster::inputs::parameters;
 use crate::cluster::inputs::recorded::{PINNABLE, PINNED};
 use crate::failure::{Failure, FailureKind, Message};
+use crate::old_stacks::versions;
 use crate::ports::{Image, Ports, Stack, SummaryOf};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
@@ -26,7 +27,7 @@ pub async fn imported(ports: Ports<'_>, stack: &mut Stack, state: &mut ClusterSt
     // The policy is not imported as an input, because a program without that input would then remove it.
     let policy = ports.cloud_formation.stack_policy(&stack.id).await.ok().flatten();
     state.imported_policy = policy.as_deref().map(custom_template::policy_digest);
-    let Some(bundled) = template::recognize(&body).filter(|found| !template::is_edited(&body, found.version)) else {
+    let Some(bundled) = template::recognize(&body).filter(|found| !versions::is_edited(&body, found.version)) else {
         let summary = ports.cloud_formation.template_summary(SummaryOf::Stack(&stack.id)).await;
         let summary = summary.map_err(|error| from_call(&error))?;
         if !stack.tags.contains_key(CLUSTER_TAG) && !custom_template::is_a_cluster(&summary) {
@@ -46,7 +47,7 @@ pub async fn imported(ports: Ports<'_>, stack: &mut Stack, state: &mut ClusterSt
         return Ok(inputs);
     };
     state.template_version = bundled.version;
-    add_left_out(stack, state);
+    versions::add_omitted(state.template_version, &mut stack.parameters);
     adopt_derived(stack, state, |_| true);
     adopt_computed(stack, state, &mut inputs);
     for field in FIELDS {
@@ -122,7 +123,7 @@ pub async fn outside_update(
         if inputs.is_written(&stack_fields::TEMPLATE_VERSION) {
             inputs.set(&stack_fields::TEMPLATE_VERSION, Value::text(version.to_string()));
         }
-        add_left_out(stack, state);
+        versions::add_omitted(state.template_version, &mut stack.parameters);
         adopt_derived(stack, state, |_| true);
     }
     // A program without these inputs keeps their values, and Pulumi then forgets a refreshed input.
@@ -130,14 +131,6 @@ pub async fn outside_update(
         adopt_kept(stack, state, field);
     }
     Ok(())
-}
-
-/// Adds the parameters that the request left out because they have their default. Without them, an update would compute
-/// them again.
-pub fn add_left_out(stack: &mut Stack, state: &ClusterState) {
-    if let Some(version) = template::version(state.template_version) {
-        version.add_left_out(&mut stack.parameters);
-    }
 }
 
 /// Copies the selected derived parameters from the stack into the private state.

@@ -8,8 +8,8 @@ use starburst_schema::outputs::{
 
 use super::lookup::serves;
 use super::read::existing_stack;
-use crate::cluster::outputs::stack_output;
-use crate::cluster::stack_groups;
+use crate::cluster::live::outputs::stack_output;
+use crate::cluster::live::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
 use crate::ports::Ports;
 use crate::stack::diagnosis::call_failure::from_call;

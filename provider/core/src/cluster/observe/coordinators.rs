@@ -9,11 +9,12 @@ use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::access::has_https;
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::live::stack_groups;
 use crate::cluster::plan::{access, catalogs};
-use crate::cluster::stack_groups;
+use crate::old_stacks::features::Feature;
 use crate::ports::{CallResult, Group, Ports, Stack};
 use crate::stack::token;
-use crate::template::{ACCESS_TAG, CATALOGS_TAG, COORDINATORS, Feature, PRELOAD_TAG, SHORT_DIGEST_LENGTH, WORKERS};
+use crate::template::{ACCESS_TAG, CATALOGS_TAG, COORDINATORS, PRELOAD_TAG, SHORT_DIGEST_LENGTH, WORKERS};
 
 /// One tag, and the version of the settings that the coordinators should report in it.
 pub struct Topic {

@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::network;
 
 use super::live_stack::LiveStack;
-use super::network::{Nat, Network};
 use crate::cluster::custom_template::{Before, CustomTemplate};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::instance_types::architecture_of;
-use crate::cluster::mirror::Mirror;
+use crate::cluster::inputs::mirror::Mirror;
 use crate::failure::{Message, Violation};
 use crate::ports::{BlockMode, Image, InstanceType, RouteTable, Stack, Subnet, Vpc, VpcEndpoint};
 
@@ -137,4 +136,27 @@ impl Facts {
             Some(_) => Some(true),
         }
     }
+}
+
+/// The settings that a company's network team makes.
+#[derive(Debug, Clone, Default)]
+pub struct Network {
+    /// Whether another account owns the VPC. Its endpoints can then be neither seen nor created.
+    pub is_shared: bool,
+    /// The services whose names a private hosted zone resolves, to endpoints in another VPC.
+    pub central_services: Vec<&'static str>,
+    /// Whether its NAT gateway reaches the internet.
+    pub nat: Nat,
+}
+
+/// The effect of VPC Block Public Access on the subnet's NAT gateway.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum Nat {
+    /// It has none, or there is no such gateway.
+    #[default]
+    Open,
+    /// All public subnets are blocked.
+    Blocked,
+    /// The subnet is blocked, and the public ones cannot be seen.
+    MaybeBlocked,
 }

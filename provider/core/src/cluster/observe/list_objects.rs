@@ -8,7 +8,7 @@ use crate::cluster::inputs::uploads;
 use crate::failure::{Failure, Message};
 use crate::ports::{CallErrorKind, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
-use crate::template::{Feature, MAX_LIST_BYTES};
+use crate::template::MAX_LIST_BYTES;
 
 /// Returns the stack with its long lists in place of their URIs. A list that was changed or deleted is left out, and
 /// gets a message.
@@ -19,7 +19,7 @@ pub async fn resolve(ports: Ports<'_>, stack: &Stack, version: u32) -> Result<(S
     let parameters =
         LISTS.iter().filter_map(|(field, _)| Some((*field, field.parameter?.name))).chain([(&CATALOGS, FILES)]);
     let objects = parameters
-        .filter(|_| Feature::LongLists.is_in(version))
+        .filter(|_| version > 0)
         .filter_map(|(field, name)| Some((field, name, object(stack.parameters.get(name)?)?)));
     let objects = Vec::from_iter(objects);
     let contents =

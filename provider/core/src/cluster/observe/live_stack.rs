@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use futures_util::future::join3;
 
-use crate::cluster::stack_groups;
+use crate::cluster::live::stack_groups;
 use crate::failure::Failure;
 use crate::ports::{CallResult, Group, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -16,6 +16,8 @@ use crate::template::document::{self, Tree};
 pub struct LiveStack {
     /// The description.
     pub stack: Stack,
+    /// The template's text; empty if it cannot be read.
+    pub body: String,
     /// The template, or why it cannot be read.
     pub template: Result<Tree, String>,
     /// The Auto Scaling groups of the current generation, by logical ID.
@@ -38,7 +40,8 @@ impl LiveStack {
         }
         let body = body.map_err(|error| format!("AWS refused {} ({})", error.action, error.code));
         let groups = groups.map(|groups| stack_groups::by_logical_id(&stack, groups));
-        Ok(Some(Self { stack, template: body.and_then(|body| document::tree(&body)), groups }))
+        let template = body.as_deref().map_err(String::clone).and_then(document::tree);
+        Ok(Some(Self { stack, body: body.unwrap_or_default(), template, groups }))
     }
 
     /// Returns the stack's status.

@@ -12,7 +12,7 @@ use starburst_schema::{Exposure, FIELDS, OUTPUTS};
 use super::read::read;
 use crate::cluster::api::{ReadCluster, Settings};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::live::interruption::unless_cancelled;
 use crate::cluster::workers::last_change;
 use crate::cluster::workers::owner::Owner;
 use crate::failure::Failure;
@@ -24,7 +24,7 @@ use crate::value::Value;
 const COORDINATOR_GROUP: &str = "coordinatorAutoScalingGroupName";
 /// Health of a node that is not about to be replaced. Source: EC2 Auto Scaling, health checks.
 const HEALTHY: &str = "Healthy";
-/// Lifecycle state of a node in service. Source: EC2 Auto Scaling, instance lifecycle; read November 2026.
+/// Lifecycle state of a node in service. Source: EC2 Auto Scaling, instance lifecycle.
 const SERVING: &str = "InService";
 
 /// Looks up a cluster by stack name or ARN. Returns a map of its non-secret outputs and of

@@ -20,8 +20,8 @@ pub(crate) mod status_notice;
 use starburst_schema::{node_groups, outputs as names};
 
 use crate::cluster::api::state::ClusterState;
-use crate::cluster::outputs::{Computed, stack_output};
-use crate::cluster::stack_groups;
+use crate::cluster::live::outputs::{Computed, stack_output};
+use crate::cluster::live::stack_groups;
 use crate::ports::{Ports, Stack, until_cancelled};
 use crate::value::Value;
 

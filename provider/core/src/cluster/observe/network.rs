@@ -2,36 +2,13 @@
 
 use futures_util::future::join_all;
 
-use super::facts::Facts;
+use super::facts::{Facts, Nat};
 use crate::partition;
 use crate::ports::{BlockMode, CallResult, Ports};
 use crate::template::ENDPOINT_SERVICES;
 
 /// With more public subnets than this, their modes of Block Public Access are not read.
 const MAX_PUBLIC_SUBNETS: usize = 20;
-
-/// The settings that a company's network team makes.
-#[derive(Debug, Clone, Default)]
-pub struct Network {
-    /// Whether another account owns the VPC. Its endpoints can then be neither seen nor created.
-    pub is_shared: bool,
-    /// The services whose names a private hosted zone resolves, to endpoints in another VPC.
-    pub central_services: Vec<&'static str>,
-    /// See [`nat`].
-    pub nat: Nat,
-}
-
-/// The effect of VPC Block Public Access on the subnet's NAT gateway.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Nat {
-    /// It has none, or there is no such gateway.
-    #[default]
-    Open,
-    /// All public subnets are blocked.
-    Blocked,
-    /// The subnet is blocked, and the public ones cannot be seen.
-    MaybeBlocked,
-}
 
 /// A NAT gateway is in a public subnet, which can be excluded from the block while the nodes' subnet is not.
 pub async fn nat(ports: Ports<'_>, facts: &Facts) -> Nat {

@@ -8,12 +8,12 @@ use starburst_schema::outputs::{COORDINATOR_ADDRESS, COORDINATOR_PUBLIC_ADDRESS}
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::inputs_of;
-use crate::cluster::outputs::stack_output;
+use crate::cluster::live::outputs::stack_output;
 use crate::cluster::plan::rolls;
 use crate::failure::Failure;
+use crate::old_stacks::features::Feature;
 use crate::ports::{CallErrorKind, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
-use crate::template::Feature;
 
 /// Of the Elastic IP address.
 pub const LOGICAL_ID: &str = "PublicAddress";

@@ -3,9 +3,8 @@
 use starburst_schema::fields::{alluxio, ec2, stack as stack_fields, superset};
 use starburst_schema::{FIELDS, Field, ParameterEncoding, codes};
 
-use super::adopt::{add_left_out, adopt_derived, imported, outside_update};
+use super::adopt::{adopt_derived, imported, outside_update};
 use super::{drift, list_objects, newer_image, provisioned_product, status_notice};
-use crate::cluster::account;
 use crate::cluster::api::state::{ClusterState, STATE_KEY};
 use crate::cluster::api::{Listed, Prior, ReadCluster, Settings};
 use crate::cluster::inputs::effective::{Inputs, default_of};
@@ -13,13 +12,15 @@ use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::ownership::{CLUSTER_TAG, is_plugin_tag};
 use crate::cluster::inputs::parameters::{self, NO_ECHO};
 use crate::cluster::inputs::passwords;
-use crate::cluster::interruption::unless_cancelled;
+use crate::cluster::live::account;
+use crate::cluster::live::interruption::unless_cancelled;
 use crate::cluster::observe::named_secrets;
 use crate::cluster::plan::computed_values::stored_text;
 use crate::cluster::plan::{endpoints, tags};
 use crate::cluster::workers::drift::is_kept_size;
 use crate::cluster::{custom_template, observe};
 use crate::failure::{Failure, FailureKind, Message};
+use crate::old_stacks::versions;
 use crate::path::Path;
 use crate::ports::{CallResult, Ports, Stack, SummaryOf};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -102,7 +103,7 @@ async fn read_cluster(
         None => imported(ports, &mut stack, &mut state).await?,
     };
     outside_update(ports, &mut stack, &mut state, &mut inputs).await?;
-    add_left_out(&mut stack, &state);
+    versions::add_omitted(state.template_version, &mut stack.parameters);
     let before = inputs.clone();
     let mut template_notes = Vec::new();
     state.default_tags = Some(tags::live_defaults(settings, &state, &inputs, &stack));
@@ -138,7 +139,7 @@ async fn read_cluster(
     let rotated = named_secrets::rotated(ports, &inputs, &mut state).await;
     custom_template::load_shown_outputs(ports, &stack, &mut state).await;
     let computed = observe::computed(ports, &stack, &state).await;
-    let outputs = crate::cluster::outputs::assemble(&inputs, &stack, &computed, &state);
+    let outputs = crate::cluster::live::outputs::assemble(&inputs, &stack, &computed, &state);
     let mut notes = notes(&stack, &inputs, prior.is_none());
     if let (Some(role), true) = (&stack.role_arn, inputs.is_absent(&stack_fields::ROLE_ARN)) {
         notes.push(Message::of(&stack_fields::ROLE_ARN).text(format!(
@@ -321,7 +322,7 @@ fn notes(stack: &Stack, inputs: &Inputs, import: bool) -> Vec<Message> {
         notes.push(status_notice::next_step(stack, Goal::Update, inputs).unwrap_or_else(plain));
     }
     if import {
-        notes.extend(provisioned_product::note(&stack.name));
+        notes.extend(provisioned_product::note(&stack.id));
         for field in FIELDS.iter().filter(|field| field.is_secret()) {
             let hidden = field
                 .parameter

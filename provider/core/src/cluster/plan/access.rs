@@ -7,8 +7,8 @@ use starburst_schema::{DERIVED, DerivedParameter, Effect, Field, Role};
 use crate::cluster::api::{Change, Prior};
 use crate::cluster::inputs::access::{CERTIFICATES, CONTROLS, LOGINS, has_https, has_login, has_rules};
 use crate::cluster::inputs::effective::Inputs;
+use crate::old_stacks::features::Feature;
 use crate::path::Path;
-use crate::template::Feature;
 
 /// The parameter with the revision of the access settings, which coordinators report back.
 pub const REVISION: &str = DerivedParameter::AccessRevision.name();
@@ -28,12 +28,11 @@ pub fn set_effects(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
     let both = |is_on: &dyn Fn(&Inputs) -> bool| is_on(before) && is_on(inputs);
     let keeps_superset = both(&|inputs| inputs.flag(&superset::ENABLED) != Some(false));
     let superset_logs_in = keeps_superset && both(&has_login);
-    let is_old = !Feature::LiveAccess.is_in(prior.private_state.template_version);
     for change in changes {
         let is = |fields: &[&Field]| fields.iter().any(|field| change.path == Path::from(*field));
         change.effect = if is(&LOGINS) && switches(has_login) {
             Effect::Roll(if keeps_superset { &[Role::Coordinator, Role::Superset] } else { COORDINATORS })
-        } else if is(&CONTROLS) && switches(has_rules) || is(&CERTIFICATES) && (is_old || switches(has_https)) {
+        } else if is(&CONTROLS) && switches(has_rules) || is(&CERTIFICATES) && switches(has_https) {
             Effect::Roll(COORDINATORS)
         } else if is(&[&presto::HTTPS_PORT]) && both(&|inputs| inputs.flag(&presto::INTERNAL_TLS) != Some(false)) {
             Effect::Restart

@@ -9,7 +9,7 @@ use starburst_schema::fields::{ec2, monitoring, network};
 use crate::cluster::api::{Prior, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
-use crate::template::Feature;
+use crate::old_stacks::features::Feature;
 
 /// Returns whether a cluster has health alarms.
 #[must_use]

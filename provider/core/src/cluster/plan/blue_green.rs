@@ -1,24 +1,24 @@
 //! Decides whether a change that would cause an outage becomes a blue/green update, and describes that update.
 
-use starburst_schema::codes::input::{CHECKS_NOT_USABLE, NO_DOWNGRADE, NOT_BLUE_GREEN};
+use starburst_schema::codes::input::{CHECKS_NOT_USABLE, NO_CUSTOM_TEMPLATE, NOT_BLUE_GREEN};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::ec2::ROLLING_UPDATE_STRATEGY;
 use starburst_schema::fields::{access, alluxio, ec2, hive_metastore, network, presto, stack};
 use starburst_schema::{DerivedParameter, Field, Role, outputs};
 
 use crate::cluster::Inputs;
+use crate::cluster::api::node_times::Estimate;
 use crate::cluster::api::{Plan, Prior, StackTemplate};
 use crate::cluster::inputs::access::{CERTIFICATES, has_grant, has_https};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::generation::{self, BLUE_GREEN};
-use crate::cluster::node_times::{Estimate, SLOW_HANDOVER, TYPICAL_HANDOVER};
-use crate::cluster::plan::notes::counted;
 use crate::cluster::plan::{cache_mode, engine, rolls};
 use crate::cluster::workers::owner::{self, Owner};
 use crate::failure::{Message, Violation};
+use crate::old_stacks::versions;
 use crate::path::Path;
-use crate::template::{self, Feature, NODE_USER};
-use crate::time::Millis;
+use crate::template::NODE_USER;
+use crate::text::counted;
 
 /// The outputs that name a group or a slot.
 const CHANGED_OUTPUTS: [&str; 5] = [
@@ -107,16 +107,13 @@ fn obstacles(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<(&'static Field
 
 /// Both generations share all other resources, such as their roles and security groups.
 fn changes_only_node_program(plan: &Plan) -> bool {
-    let Some((from, to)) = plan.template.other_version() else { return false };
-    let versions = template::version(from).zip(template::version(to));
-    Feature::BlueGreenUpgrades.is_in(from.min(to))
-        && versions.is_some_and(|(old, new)| old.differs_only_in_node_script(&new))
+    let old = plan.template.other_version().and_then(|(from, _)| versions::find(from));
+    old.is_some_and(|old| old.digest == versions::current().digest)
 }
 
 /// Returns the advice to enable the strategy, if that would avoid this plan's outage.
 pub fn advice(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message> {
-    let helps = plan.template.supports(Feature::BlueGreen)
-        && !plan.replaces(Role::Metastore)
+    let helps = !plan.replaces(Role::Metastore)
         && !causes_of_outage(prior, plan).is_empty()
         && obstacles(prior, inputs, plan).is_empty();
     helps.then(|| {
@@ -146,16 +143,11 @@ pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation>
         }
     }
     let has_generations = matches!(plan.template.before, Some(StackTemplate::Bundled(_))) && prior.generation() > 0;
-    if has_generations && !plan.template.supports(Feature::BlueGreen) {
-        let path = if plan.template.is_custom() {
-            Path::field(stack::TEMPLATE_PREFIX)
-        } else {
-            Path::from(&stack::TEMPLATE_VERSION)
-        };
+    if has_generations && plan.template.is_custom() {
+        let path = Path::field(stack::TEMPLATE_PREFIX);
         let message = Message::new("this template cannot take over a cluster that has had a blue/green update");
-        let instead =
-            Message::new(format!("keep the bundled template, at version {} or later", Feature::BlueGreen.since()));
-        found.push(Violation::error(&NO_DOWNGRADE, path, message, instead));
+        let instead = Message::new("keep the bundled template");
+        found.push(Violation::error(&NO_CUSTOM_TEMPLATE, path, message, instead));
     }
     found.extend(unusable_checks(inputs).filter(|_| plan.is_blue_green()));
     found
@@ -176,18 +168,12 @@ fn unusable_checks(inputs: &Inputs) -> Option<Violation> {
     Some(Violation::warning(&CHECKS_NOT_USABLE, Path::from(&presto::CHECKS), Message::new(message), instead))
 }
 
-/// Returns the typical and maximum duration. The workers boot after the coordinators, and wait for the checks.
-pub fn duration(inputs: &Inputs) -> Estimate {
-    let handover = Estimate::between(TYPICAL_HANDOVER, Millis(rolls::drain_timeout(inputs).0 + SLOW_HANDOVER.0));
-    rolls::boot_time(inputs) * 2 + handover
-}
-
 /// Describes a blue/green update.
 pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     if !plan.is_blue_green() {
         return Vec::new();
     }
-    let Estimate { likely, at_most, .. } = duration(inputs);
+    let Estimate { likely, at_most, .. } = rolls::blue_green_duration(inputs);
     let coordinators = counted(rolls::nodes(Role::Coordinator, inputs), "coordinator", "coordinators");
     let workers = counted(plan.workers, "worker", "workers");
     let condition = match inputs.written(&presto::CHECKS).as_list() {

@@ -11,7 +11,7 @@ use crate::cluster::inputs::cache::cached_catalogs;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::template::{Capability, Feature};
+use crate::template::Capability;
 
 /// Returns notes on what a change of the cache mode or root mount replaces and loses.
 #[must_use]
@@ -74,8 +74,7 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
 #[must_use]
 pub fn share_without_tiers(inputs: &Inputs, plan: &Plan) -> Option<Violation> {
     let field = &alluxio::WORKER_STORAGE_ALLUXIO_PERCENT;
-    // With an older template, the input already has an error.
-    let is_single = plan.cache_mode == Some(Cluster) && plan.template.supports(Feature::TieredCache);
+    let is_single = plan.cache_mode == Some(Cluster) && plan.template.is_bundled();
     (is_single && inputs.integer(field).is_some()).then(|| {
         let message = Message::new("Alluxio has the whole cache, because the mode of this cluster is `cluster`");
         let instead = Message::new("remove the input, or use `tiered` for ").field(&alluxio::MODE);

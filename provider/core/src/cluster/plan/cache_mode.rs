@@ -1,19 +1,19 @@
 //! Resolves `alluxio.mode` for programs that do not set it.
 
 use starburst_schema::codes::input::CHOICE_NEEDED;
-use starburst_schema::fields::{alluxio, presto, stack};
+use starburst_schema::fields::{alluxio, presto};
 
 use super::computed_values::computed_values;
 use super::engine;
-use super::template_version::template_change;
 use crate::cluster::api::{Plan, Prior, TemplateChange};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::installs_trino;
 use crate::cluster::inputs::equality::same;
 use crate::failure::{Message, Violation};
+use crate::old_stacks::upgrade::template_change;
 use crate::path::Path;
-use crate::template::{Capability, Feature, GUARDED};
+use crate::template::Capability;
 
 /// Returns the mode in which a cluster runs.
 #[must_use]
@@ -24,7 +24,7 @@ pub fn current(prior: &Prior) -> CacheMode {
 }
 
 /// Returns the mode after an operation. Without the input, a cluster in the mode `cluster` stays so, and every other
-/// one is `tiered`. If that is not possible, older template versions fall back to `cluster`, and [`unnamed`] refuses.
+/// one is `tiered`. If that is not possible, [`unnamed`] refuses.
 #[must_use]
 pub fn resolve(prior: Option<&Prior>, inputs: &Inputs) -> Option<CacheMode> {
     let template = template_change(prior, inputs);
@@ -34,10 +34,7 @@ pub fn resolve(prior: Option<&Prior>, inputs: &Inputs) -> Option<CacheMode> {
     if prior.is_some_and(|prior| current(prior) == CacheMode::Cluster) {
         return Some(CacheMode::Cluster);
     }
-    if allows_tiers(prior, inputs, &template)? {
-        return Some(CacheMode::Tiered);
-    }
-    (template.next_version() < GUARDED).then_some(CacheMode::Cluster)
+    allows_tiers(prior, inputs, &template)?.then_some(CacheMode::Tiered)
 }
 
 /// Refuses a program without the input if its engine is not known to support `tiered`.
@@ -63,7 +60,7 @@ pub fn unnamed(prior: Option<&Prior>, inputs: &Inputs, plan: &Plan) -> Option<Vi
 }
 
 fn allows_tiers(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -> Option<bool> {
-    let sources = [&presto::DISTRIBUTION, &presto::RELEASE, &presto::PACKAGE_URI, &stack::TEMPLATE_VERSION];
+    let sources = [&presto::DISTRIBUTION, &presto::RELEASE, &presto::PACKAGE_URI];
     if sources.iter().any(|field| inputs.written(field).has_unknown()) {
         return None;
     }
@@ -71,7 +68,5 @@ fn allows_tiers(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChang
     let keeps_package = prior.is_some_and(|prior| same(field, prior.inputs.written(field), inputs.written(field)));
     // Every release that `presto.version` accepts has the cache. A renamed archive has it if it already runs with it.
     let named = engine::resolve(prior, inputs, template, None).filter(|engine| engine.release_name().is_some());
-    let has_cache =
-        installs_trino(inputs) || named.map_or(keeps_package, |engine| engine.supports(Capability::FileCache));
-    Some(has_cache && template.supports(Feature::TieredCache))
+    Some(installs_trino(inputs) || named.map_or(keeps_package, |engine| engine.supports(Capability::FileCache)))
 }

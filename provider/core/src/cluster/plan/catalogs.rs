@@ -10,7 +10,6 @@ use crate::cluster::api::{Change, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::{catalogs, passwords};
-use crate::template::Feature;
 
 /// The parameter that selects Trino's catalog management mode.
 pub const MANAGEMENT: &str = DerivedParameter::CatalogManagement.name();
@@ -46,8 +45,7 @@ pub fn set_effects(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
     // A running Trino cannot pick up new environment variables.
     let version = state.template_version;
     let variables = |inputs| {
-        let passwords = (Feature::HiddenPasswords.is_in(version)).then(|| passwords::of(inputs, &fields::CATALOGS));
-        (catalogs::variables(&catalogs::for_nodes(inputs, version)), passwords)
+        (catalogs::variables(&catalogs::for_nodes(inputs, version)), passwords::in_input(inputs, &fields::CATALOGS))
     };
     if !is_dynamic(state) || catalogs::has_unknown_variables(inputs) || variables(&prior.inputs) != variables(inputs) {
         return;

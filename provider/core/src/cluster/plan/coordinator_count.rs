@@ -1,32 +1,27 @@
 //! What a change of `ec2.haCoordinatorCount` does to queries and to Alluxio's journal.
 
 use starburst_schema::Effect;
-use starburst_schema::codes::input::QUORUM_LOST;
+use starburst_schema::fields::alluxio;
 use starburst_schema::fields::ec2::HA_COORDINATOR_COUNT as COUNT;
-use starburst_schema::fields::{alluxio, stack};
 
-use super::{cache_mode, template_version};
+use super::cache_mode;
 use crate::cluster::api::{Change, Harm, NoteTopic, Notes, Plan, Prior};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::Inputs;
-use crate::failure::{Message, Violation};
-use crate::path::Path;
-use crate::template::Feature;
-
-const FEATURE: Feature = Feature::CoordinatorCountChanges;
+use crate::failure::Message;
+use crate::old_stacks::features::Feature;
 
 /// In the mode `cluster`, no table can be read until all nodes know the new masters.
 pub fn set_effect(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
     let Some(change) = changes.iter_mut().find(|change| change.path.is_within(COUNT.path)) else { return };
-    let template = template_version::template_change(Some(prior), inputs);
-    if cache_mode::current(prior) == CacheMode::Cluster && template.supports(FEATURE) {
+    if cache_mode::current(prior) == CacheMode::Cluster && !inputs.uses_custom_template() {
         change.effect = Effect::Restart;
     }
 }
 
 /// Returns whether the only old coordinator cannot find the added ones, and so refuses new queries while it drains.
 pub fn lacks_successor(prior: &Prior, plan: &Plan) -> bool {
-    let knows_added = plan.template.supports(FEATURE) && !plan.template.adds(FEATURE);
+    let knows_added = !plan.template.adds(Feature::CoordinatorCountChanges);
     plan.touches(&COUNT) && prior.inputs.count(&COUNT) == Some(1) && !knows_added
 }
 
@@ -48,7 +43,7 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
             ": if the active coordinator is removed, new queries can fail until another takes over",
         );
     }
-    if changes_members(prior, plan) && plan.template.supports(FEATURE) {
+    if changes_members(prior, plan) {
         add(Harm::LostData.into(), ": Alluxio starts a new journal, and loses its mounts, pins, TTLs and cached data");
         if plan.restart.is_empty() {
             add(
@@ -56,30 +51,6 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
                 ": until the update ends, preloaded folders are read from S3, and tables at alluxio:// are unavailable",
             );
         }
-    } else if changes_members(prior, plan) {
-        add(
-            Harm::Outage.into(),
-            ": this template cannot change the members of Alluxio's journal, so the masters can lose their quorum; the \
-             cluster is then down until the update or its rollback ends",
-        );
     }
     notes
-}
-
-/// Refuses a number that is no majority of the members that an older template leaves in the journal.
-pub fn lost_quorum(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Violation> {
-    let (before, after) = (prior.inputs.count(&COUNT)?, inputs.count(&COUNT)?);
-    let is_kept = changes_members(prior, plan) && !plan.template.supports(FEATURE);
-    let is_certain = plan.cache_mode.is_some()
-        && [&stack::TEMPLATE_VERSION, &alluxio::MODE].iter().all(|field| !inputs.written(field).is_unknown());
-    (is_kept && is_certain && 2 * after <= before).then(|| {
-        let message = Message::new(format!(
-            "with version {} of the bundled template, Alluxio's journal keeps its {before} members, and {after} of them \
-             cannot elect a leader",
-            plan.template.next_version()
-        ));
-        let instead =
-            Message::new("first upgrade with ").field(&stack::TEMPLATE_VERSION).text(format!(" = `{}`", FEATURE.since()));
-        Violation::error(&QUORUM_LOST, Path::from(&COUNT), message, instead)
-    })
 }

@@ -7,13 +7,14 @@ use starburst_schema::{Effect, FIELDS, Field, outputs};
 
 use super::computed_values::{computed_values, vpc_of};
 use super::imported::Imported;
-use super::{cache_mode, engine, template_version};
+use super::{cache_mode, engine};
 use crate::cluster::api::{Change, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::parameters;
+use crate::old_stacks::features::Feature;
+use crate::old_stacks::upgrade::template_change;
 use crate::path::Path;
-use crate::template::Feature;
 use crate::value::Value;
 
 /// Returns all fields whose effective value differs, in field table order.
@@ -51,13 +52,11 @@ fn change(prior: &Prior, inputs: &Inputs, field: &'static Field, imported: &Impo
     let written = inputs.at(&path);
     if field.path == fields::stack::TEMPLATE_VERSION.path
         && !written.has_unknown()
-        && let Some(versions) = template_version::template_change(Some(prior), inputs).versions()
+        && let Some(versions) = template_change(Some(prior), inputs).versions()
     {
         return version_change(prior, inputs, field, versions);
     }
-    if field.path == fields::alluxio::MODE.path
-        && !template_version::template_change(Some(prior), inputs).involves_custom()
-    {
+    if field.path == fields::alluxio::MODE.path && !template_change(Some(prior), inputs).involves_custom() {
         let before = Value::text(cache_mode::current(prior).name());
         let after = cache_mode::resolve(Some(prior), inputs).map_or(Value::Unknown, |mode| Value::text(mode.name()));
         return (before != after).then_some(Change { path, before, after, effect: field.effect });
@@ -69,7 +68,7 @@ fn change(prior: &Prior, inputs: &Inputs, field: &'static Field, imported: &Impo
         return None;
     }
     if field.kept && inputs.is_empty_list(field) {
-        let can_remove = template_version::template_change(Some(prior), inputs).supports(Feature::OptionalGroups);
+        let can_remove = Feature::OptionalGroups.is_in(template_change(Some(prior), inputs).next_version());
         if !can_remove || prior.inputs.texts(field).is_empty() {
             return None;
         }
@@ -95,7 +94,7 @@ fn change(prior: &Prior, inputs: &Inputs, field: &'static Field, imported: &Impo
 
 /// Returns whether the stack goes on naming the same release, although `presto.release` is added or removed.
 fn keeps_prestodb_release(prior: &Prior, inputs: &Inputs) -> bool {
-    let template = template_version::template_change(Some(prior), inputs);
+    let template = template_change(Some(prior), inputs);
     let [before, after] = [&prior.inputs, inputs].map(|inputs| engine::named_prestodb(Some(prior), inputs, &template));
     before.is_some() && before == after && !template.involves_custom()
 }

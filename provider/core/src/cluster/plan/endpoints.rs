@@ -7,8 +7,9 @@ use super::alarms;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::{access, catalogs};
 use crate::cluster::workers::owner::Owner;
+use crate::old_stacks::features::Feature;
 use crate::ports::Stack;
-use crate::template::{self, ENDPOINT_SERVICES, Feature};
+use crate::template::{self, ENDPOINT_SERVICES};
 
 /// The bundled template's parameter that selects the endpoints to create.
 pub const PARAMETER: &str = DerivedParameter::VpcEndpoints.name();

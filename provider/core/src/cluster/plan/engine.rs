@@ -1,30 +1,29 @@
 //! Resolves the query engine that nodes install, and describes a change of it.
 
-use starburst_schema::codes::input::{GUARD_DISABLED, ONE_ENDPOINT, PACKAGE_WITHOUT_DIGEST};
+use starburst_schema::codes::input::GUARD_DISABLED;
 use starburst_schema::fields::catalogs::{ANY, CATALOGS};
-use starburst_schema::fields::{alluxio, hive_metastore, packages, presto, stack};
+use starburst_schema::fields::{packages, presto};
 
 use super::computed_values::{computed_values, stored_text};
-use super::template_version::template_change;
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, TemplateChange};
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::{disables, installs_prestodb, installs_trino, prestodb_release, selected};
-use crate::cluster::mirror::Mirror;
+use crate::cluster::inputs::mirror::Mirror;
 use crate::cluster::validate::{self, Violations};
 use crate::failure::{Message, Violation};
+use crate::old_stacks::upgrade::template_change;
 use crate::path::Path;
-use crate::template::{Capability, Engine, Feature, GUARDED, prestodb, releases};
+use crate::template::{Capability, Engine, prestodb, releases};
 
-/// Returns the Trino release of a new cluster whose program sets none, or `None` for that of an empty parameter. Older
-/// template versions take what the mirror has, and assume that an unreadable one has only that release.
+/// Returns the Trino release of a new cluster whose program sets none, or `None` for that of an empty parameter.
 #[must_use]
 pub fn default_release(inputs: &Inputs, template: &TemplateChange, mirror: Option<&Mirror>) -> Option<u32> {
     if !inputs.is_written(&packages::MIRROR_URI) {
         return Some(releases::CURRENT);
     }
     let best = mirror.and_then(Mirror::best_release);
-    if template.next_version() >= GUARDED { best.max(Some(releases::CURRENT)) } else { best }
+    if template.is_bundled() { best.max(Some(releases::CURRENT)) } else { best }
 }
 
 /// Returns whether the operation gives the cluster a default release, because it has none to keep.
@@ -48,7 +47,7 @@ pub fn named_prestodb(prior: Option<&Prior>, inputs: &Inputs, template: &Templat
         return prestodb_release(inputs);
     }
     if takes_default(prior, inputs, template) {
-        return (template.next_version() >= GUARDED).then(|| prestodb::CURRENT.to_owned());
+        return template.is_bundled().then(|| prestodb::CURRENT.to_owned());
     }
     stored_text(&presto::RELEASE, &prior?.private_state).filter(|text| !text.is_empty()).map(str::to_owned)
 }
@@ -76,9 +75,7 @@ pub fn resolve(
         return selected(inputs);
     }
     let version = |inputs: &Inputs| u32::try_from(inputs.written(&presto::VERSION).as_integer()?).ok();
-    let release = if !template.supports(Feature::ReleaseChoice) && !template.is_custom() {
-        None
-    } else if inputs.is_written(&presto::VERSION) {
+    let release = if inputs.is_written(&presto::VERSION) {
         Some(version(inputs)?)
     } else if let Some(prior) = prior.filter(|_| !takes_default(prior, inputs, template)) {
         version(&prior.inputs).or_else(|| version(&computed_values(inputs, &prior.private_state).into()))
@@ -88,22 +85,13 @@ pub fn resolve(
     Some(Engine::trino(release.unwrap_or(releases::DEFAULT)))
 }
 
-/// Applies the rules that validation cannot, because the release of PrestoDB depends on the state, or its checksum on
-/// the template version.
+/// Applies the rules that validation cannot, because the release of PrestoDB depends on the state.
 #[must_use]
 pub fn violations(prior: Option<&Prior>, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let mut found = Violations::default();
-    let Some(release) = installed_prestodb(prior, inputs, &plan.template) else { return Vec::new() };
-    if let Some(engine) = plan.engine.filter(|_| !inputs.is_written(&presto::RELEASE)) {
+    let is_kept = installed_prestodb(prior, inputs, &plan.template).is_some() && !inputs.is_written(&presto::RELEASE);
+    if let Some(engine) = plan.engine.filter(|_| is_kept) {
         validate::of_release(inputs, engine, &mut found);
-    }
-    let is_unchecked = release == prestodb::CURRENT && (1..GUARDED).contains(&plan.template.next_version());
-    if is_unchecked && inputs.is_absent(&presto::PACKAGE_SHA256) {
-        let message = Message::new(
-            "this template version has no SHA-256 of this release, so nodes install whatever they download",
-        );
-        let instead = Message::new("set the digest in ").field(&presto::PACKAGE_SHA256);
-        found.warn(&PACKAGE_WITHOUT_DIGEST, &presto::RELEASE, message, instead);
     }
     found.into_found()
 }
@@ -146,21 +134,13 @@ pub fn notes(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     let Some((before, after)) = current(prior).zip(plan.engine) else { return notes };
     if before.distribution() == after.distribution() {
         notes.append(of_static_catalogs(after, plan));
-        let by_name = "Hive catalogs now find the columns of Parquet files by name, so a column that was renamed is NULL in \
-                       older files; to read by position as before, set hive.parquet.use-column-names to false";
-        let reads_by_name = after.trino_release().is_none() && plan.template.adds(Feature::ParquetColumnNames);
-        notes.add(NoteTopic::Defaults, reads_by_name.then(|| Message::new(by_name)));
-        let no_buckets = "Hive catalogs now ignore buckets when they read, because PrestoDB misreads those of Hive 3; \
-                          queries of the column $bucket fail unless you set hive.ignore-table-bucketing to false";
-        let ignores_buckets = after.is_prestodb() && plan.template.adds(Feature::IgnoresBuckets);
-        notes.add(NoteTopic::Defaults, ignores_buckets.then(|| Message::new(no_buckets)));
         return notes;
     }
     let drivers = format!(
         "the engine changes from {before} to {after}: clients need its driver, and views may have to be created again"
     );
     notes.add(Harm::LostAccess, [Message::new(drivers)]);
-    let refuses_inserts = plan.template.next_version() >= GUARDED && !disables(inputs, "hive-buckets");
+    let refuses_inserts = !disables(inputs, "hive-buckets");
     let hive_tables = format!(
         "on PrestoDB, transactional (ACID) Hive tables cannot be read, and an insert into a table with \
          bucketing_version=2 {}",
@@ -193,19 +173,4 @@ fn of_static_catalogs(engine: Engine, plan: &Plan) -> Notes {
         notes.add(Harm::Outage, [Message::new(mixed)]);
     }
     notes
-}
-
-/// Warns that an older template hides tables from an engine with one S3 endpoint for each catalog.
-#[must_use]
-pub fn hidden_tables(inputs: &Inputs, plan: &Plan) -> Option<Violation> {
-    let engine = plan.engine.filter(|engine| !engine.supports(Capability::NativeS3))?;
-    let is_old = !plan.template.is_custom() && !plan.template.supports(Feature::Presto);
-    (is_old && !inputs.is(&hive_metastore::TYPE, "none")).then(|| {
-        let message = Message::new(format!("with {engine} and this template version, tables outside of "))
-            .field(&alluxio::S3_ROOT_MOUNT)
-            .text(" appear empty, without an error");
-        let instead =
-            Message::new("set ").field(&stack::TEMPLATE_VERSION).text(format!(" = `{}`", Feature::Presto.since()));
-        Violation::warning(&ONE_ENDPOINT, Path::from(&presto::PACKAGE_URI), message, instead)
-    })
 }

@@ -20,7 +20,6 @@ use crate::cluster::inputs::instance_types::architecture_of;
 use crate::cluster::inputs::marks;
 use crate::failure::Message;
 use crate::path::Path;
-use crate::template::Feature;
 
 static INPUTS: [&Field; 3] = [&IMAGE_ID, &WORKER_IMAGE_ID, &IMAGE_REFRESH];
 
@@ -70,10 +69,9 @@ impl ImageChanges {
         let differs = |parameter: DerivedParameter| {
             derived.get(parameter.name()) != prior.private_state.derived.get(parameter.name())
         };
-        let has_tags = Feature::LaunchTags.is_in(prior.private_state.template_version);
         Self {
             changed: changed.collect(),
-            retagged: NODE_GROUPS.iter().filter(|group| has_tags && differs(group.launch_tags)).collect(),
+            retagged: NODE_GROUPS.iter().filter(|group| differs(group.launch_tags)).collect(),
             changes_root_device: differs(DerivedParameter::RootDeviceName),
         }
     }

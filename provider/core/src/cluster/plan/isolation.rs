@@ -13,8 +13,8 @@ use crate::cluster::api::state::ClusterState;
 use crate::cluster::api::{Pending, Plan, StackTemplate};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Message, Violation};
+use crate::old_stacks::features::Feature;
 use crate::path::Path;
-use crate::template::Feature;
 
 /// The template's parameter.
 pub const PARAMETER: &str = DerivedParameter::NodeIsolation.name();

@@ -7,7 +7,6 @@ pub(crate) mod alarms;
 pub(crate) mod blue_green;
 mod cache;
 mod cache_mode;
-mod catalog_names;
 pub(crate) mod catalogs;
 pub(crate) mod computed_values;
 mod coordinator_count;
@@ -24,7 +23,7 @@ pub(crate) mod notes;
 mod old_permissions;
 mod pending;
 #[cfg(test)]
-mod plan_tests;
+pub(crate) mod plan_tests;
 mod preload;
 pub(crate) mod repair;
 pub(crate) mod replacement;
@@ -36,10 +35,7 @@ mod secrets;
 pub(crate) mod snapshots;
 pub(crate) mod stack_policy;
 pub(crate) mod tags;
-pub(crate) mod template_bugs;
-pub(crate) mod template_version;
 mod unknown;
-mod upgrade_notes;
 mod uploads;
 
 use std::collections::BTreeSet;
@@ -54,6 +50,7 @@ use super::workers::owner::{self, Owner, at_size};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks;
 use crate::failure::{Message, Violation};
+use crate::old_stacks::{self, upgrade};
 use crate::path::Path;
 
 /// Inputs that change often, and on which no output of the bundled template depends.
@@ -82,7 +79,7 @@ const KEEP_STACK_OUTPUTS: [&str; 13] = [
 pub fn plan(prior: Option<&Prior>, inputs: &Inputs) -> Plan {
     match prior {
         None => creation(inputs),
-        Some(prior) => change(prior, inputs, diff::changes(prior, inputs), &Live::default()),
+        Some(prior) => update(|inputs| diff::changes(prior, inputs), prior, inputs, &Live::default()),
     }
 }
 
@@ -91,7 +88,7 @@ pub fn plan(prior: Option<&Prior>, inputs: &Inputs) -> Plan {
 pub fn plan_with_settings(settings: Option<&Settings>, prior: Option<&Prior>, inputs: &Inputs) -> Plan {
     match prior {
         None => creation(inputs),
-        Some(prior) => change(prior, inputs, changes_under(settings, prior, inputs), &Live::default()),
+        Some(prior) => update(|inputs| changes_under(settings, prior, inputs), prior, inputs, &Live::default()),
     }
 }
 
@@ -109,7 +106,7 @@ pub struct Live {
 /// Plans an update with values from AWS.
 #[must_use]
 pub fn plan_with_live_values(settings: &Settings, prior: &Prior, inputs: &Inputs, live: &Live) -> Plan {
-    change(prior, inputs, changes_under(Some(settings), prior, inputs), live)
+    update(|inputs| changes_under(Some(settings), prior, inputs), prior, inputs, live)
 }
 
 fn changes_under(settings: Option<&Settings>, prior: &Prior, inputs: &Inputs) -> Vec<Change> {
@@ -118,25 +115,39 @@ fn changes_under(settings: Option<&Settings>, prior: &Prior, inputs: &Inputs) ->
     changes
 }
 
+/// Plans with the stack's own template first, so that an unchanged program shows no change.
+fn update(changes: impl Fn(&Inputs) -> Vec<Change>, prior: &Prior, inputs: &Inputs, live: &Live) -> Plan {
+    let plan_for = |inputs: &Inputs| change(prior, inputs, changes(inputs), live);
+    let mut plan = plan_for(inputs);
+    let cause = upgrade::cause(prior, inputs, &plan);
+    if cause.is_some() {
+        plan = plan_for(&upgrade::raised(inputs));
+    }
+    if plan.replace.is_empty() {
+        plan.violations.extend(upgrade::other_pin(inputs, &plan.template, cause.as_ref()));
+        plan.notes.append(old_stacks::notes::of_upgrade(prior, inputs, &plan, cause));
+    }
+    hide_secrets(Some(prior), inputs, &mut plan);
+    plan
+}
+
 fn creation(inputs: &Inputs) -> Plan {
     let changes = diff::additions(inputs);
     let (stable_outputs, unknown_outputs) = outputs(|reach| !matches!(reach, AffectedBy::Never));
     let mut plan = Plan { changes, unknown_outputs, stable_outputs, ..Plan::default() };
-    plan.template = template_version::template_change(None, inputs);
+    plan.template = upgrade::template_change(None, inputs);
     plan.engine = engine::resolve(None, inputs, &plan.template, None);
     plan.cache_mode = cache_mode::resolve(None, inputs);
     plan.workers = rolls::nodes(Role::Worker, inputs);
-    plan.violations = template_version::unsupported_inputs(&plan.template, inputs);
+    plan.violations.extend(upgrade::other_pin(inputs, &plan.template, None));
     plan.violations.extend(cache::share_without_tiers(inputs, &plan));
     plan.violations.extend(cache::writes_without_key(inputs, &plan));
-    plan.violations.extend(secrets::violations(None, inputs, plan.template.next_version()));
+    plan.violations.extend(secrets::violations(None, inputs, &plan.template));
     plan.violations.extend(Vec::from_iter(snapshots::violations(None, inputs, &plan)));
     plan.violations.extend(cache_mode::unnamed(None, inputs, &plan));
     plan.violations.extend(engine::violations(None, inputs, &plan));
     plan.violations.extend(engine::disabled_guards(None, inputs));
-    plan.violations.extend(template_bugs::warning(inputs, &plan));
     plan.violations.extend(isolation::warning(inputs, &plan));
-    plan.violations.extend(engine::hidden_tables(inputs, &plan));
     plan.notes.add(NoteTopic::Effects, notes::of_creation(&plan.template));
     plan.notes.add(NoteTopic::Alarms, alarms::note(None, inputs, &plan.template));
     plan.notes.add(NoteTopic::Cache, preload::notes(None, inputs, &plan));
@@ -170,7 +181,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
         (prior, at_size(inputs, workers))
     });
     let (from, to) = sized.as_ref().map_or((prior, inputs), |(prior, inputs)| (prior, inputs));
-    let template = template_version::template_change(Some(prior), inputs);
+    let template = upgrade::template_change(Some(prior), inputs);
     let custom = template.involves_custom();
     let restart = if custom { Vec::new() } else { restart };
     let rolls = if replace.is_empty() && !custom {
@@ -178,7 +189,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
             [&from.inputs, to].map(|inputs| if sized.is_some() { inputs.clone() } else { maybe_scaled(inputs) });
         // Scaling may start a worker before the update reaches an empty group.
         let had = live.workers_before.map_or(had, |workers| at_size(&from.inputs, workers.max(1)));
-        rolls::of(&template, &Prior { inputs: had, ..from.clone() }, &gets, &changes, !restart.is_empty())
+        rolls::caused(&template, &Prior { inputs: had, ..from.clone() }, &gets, &changes, !restart.is_empty())
     } else {
         Vec::new()
     };
@@ -187,7 +198,7 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
         |change: &Change| change.path.is_within(stack::TEMPLATE_PREFIX) && change.effect != Effect::Operational;
     let resets_outputs = !replace.is_empty() || changes.iter().any(of_template);
     let keeps_stack = replace.is_empty() && !template.is_custom();
-    let pending = if keeps_stack { pending::of(&prior.private_state, inputs, &changes) } else { BTreeSet::new() };
+    let pending = if keeps_stack { pending::reasons(&prior.private_state, inputs, &changes) } else { BTreeSet::new() };
     let (mut stable_outputs, mut unknown_outputs) = outputs(|reach| {
         reaches(reach, &changes, resets_outputs, template.involves_custom())
             || matches!(reach, AffectedBy::AnyUpdate) && !pending.is_empty()
@@ -227,7 +238,6 @@ fn change(prior: &Prior, inputs: &Inputs, mut changes: Vec<Change>, live: &Live)
     plan.notes.add(NoteTopic::LaunchTags, tags::launch_tags_note(inputs, &plan));
     plan.notes.add(NoteTopic::StackPolicy, stack_policy::note(inputs, &plan));
     plan.notes.add(NoteTopic::Unknown, unknown::notes(prior, inputs, &plan));
-    hide_secrets(Some(prior), inputs, &mut plan);
     plan
 }
 
@@ -266,7 +276,12 @@ fn reaches(reach: AffectedBy, changes: &[Change], replaced: bool, is_custom: boo
 
 /// Checks the rules that apply to an update, rather than to the inputs alone.
 fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
-    let mut violations = template_version::unsupported_inputs(&plan.template, inputs);
+    let mut violations = if plan.template.is_custom() { Vec::new() } else { pending::warnings(prior, inputs) };
+    if plan.template.stays_old() {
+        violations.extend(old_stacks::bugs::warning(prior, inputs, plan));
+        return violations;
+    }
+    violations.extend(old_stacks::notes::missing_inputs(prior, inputs, plan));
     violations.extend(cache::share_without_tiers(inputs, plan));
     violations.extend(cache::writes_without_key(inputs, plan));
     violations.extend(rolls::long_drain_of_coordinators(inputs, plan));
@@ -283,18 +298,14 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     violations.extend(blue_green::violations(prior, inputs, plan));
     violations.extend(snapshots::violations(Some(prior), inputs, plan));
     violations.extend(repair::violations(prior, inputs, plan));
-    violations.extend(coordinator_count::lost_quorum(prior, inputs, plan));
     if plan.touches_stack() {
-        violations.extend(secrets::violations(Some(prior), inputs, plan.template.next_version()));
+        violations.extend(secrets::violations(Some(prior), inputs, &plan.template));
     }
     violations.extend(cache_mode::unnamed(Some(prior), inputs, plan));
     violations.extend(engine::violations(Some(prior), inputs, plan));
     violations.extend(engine::disabled_guards(Some(prior), inputs));
-    violations.extend(template_bugs::warning(inputs, plan));
     violations.extend(cache::new_shares(prior, inputs, plan));
     violations.extend(isolation::warning(inputs, plan));
-    violations.extend(engine::hidden_tables(inputs, plan));
     violations.extend(glue_databases::warning(&prior.inputs, inputs));
-    violations.extend(pending::warnings(prior, inputs).into_iter().filter(|_| !plan.template.is_custom()));
     violations
 }

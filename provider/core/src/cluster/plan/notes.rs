@@ -5,10 +5,7 @@ use std::collections::BTreeMap;
 use starburst_schema::fields::{ec2, network, presto, stack, superset};
 use starburst_schema::{Field, Role};
 
-use super::{
-    alarms, cache, coordinator_count, engine, isolation, losses, old_permissions, replacement, rolls, template_version,
-    upgrade_notes,
-};
+use super::{alarms, cache, coordinator_count, engine, isolation, losses, old_permissions, replacement, rolls};
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::access::has_https;
 use crate::cluster::inputs::effective::Inputs;
@@ -16,8 +13,10 @@ use crate::cluster::plan::blue_green;
 use crate::cluster::workers;
 use crate::cluster::workers::owner::Owner;
 use crate::failure::Message;
+use crate::old_stacks::features::Feature;
+use crate::old_stacks::upgrade::template_change;
 use crate::path::Path;
-use crate::template::Feature;
+use crate::text::counted;
 
 /// Returns the notes for a new cluster.
 #[must_use]
@@ -56,7 +55,7 @@ pub fn of_older_types(inputs: &Inputs, newer: &BTreeMap<String, String>) -> impl
 pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     if !plan.replace.is_empty() {
         let mut notes = replacement::notes(prior, inputs, plan);
-        notes.add(NoteTopic::Alarms, alarms::note(None, inputs, &template_version::template_change(None, inputs)));
+        notes.add(NoteTopic::Alarms, alarms::note(None, inputs, &template_change(None, inputs)));
         return notes;
     }
     if plan.template.involves_custom() {
@@ -79,17 +78,12 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.append(coordinator_count::notes(prior, inputs, plan));
     notes.add(Harm::Outage, old_permissions::outages(&prior.inputs, inputs, plan));
     notes.add(Harm::Outage, advice);
-    notes.add(Harm::Outage, template_version::downgrade_outage(&plan.template));
-    notes.add(Harm::Outage, template_version::catalog_outage(&plan.template, inputs));
     notes.add(NoteTopic::Effects, isolation::note(inputs, plan, &prior.private_state));
     notes.add(NoteTopic::Effects, side_effects(inputs, plan));
     notes.add(NoteTopic::Alarms, alarms::note(Some(prior), inputs, &plan.template));
     notes.append(cache::notes(prior, inputs, plan));
     notes.add(Harm::LostData, losses::of_data(prior, inputs, plan));
     notes.add(Harm::LostAccess, losses::of_access(prior, inputs, plan));
-    notes.add(Harm::LostAccess, upgrade_notes::of(&plan.template, prior, inputs));
-    notes.add(NoteTopic::Defaults, upgrade_notes::refused_statements(inputs, plan));
-    notes.add(NoteTopic::Effects, template_version::notes(&plan.template, prior, inputs));
     notes
 }
 
@@ -189,7 +183,7 @@ fn of_roll(prior: &Prior, inputs: &Inputs, plan: &Plan, roll: &Roll) -> Message 
 
 /// The template version of the old coordinators decides what happens to new queries.
 fn forwards_queries(prior: &Prior, inputs: &Inputs, plan: &Plan) -> bool {
-    let has_proxy = plan.template.supports(Feature::Proxy) && !plan.template.adds(Feature::Proxy);
+    let has_proxy = !plan.template.adds(Feature::Proxy);
     has_proxy && !coordinator_count::lacks_successor(prior, plan) && !changes_client_port(prior, inputs, plan)
 }
 
@@ -212,8 +206,4 @@ fn order(plan: &Plan) -> Option<Message> {
     let rolls = |role| plan.rolls.iter().any(|roll| roll.role == role);
     let waits = rolls(Role::Coordinator) && rolls(Role::Worker);
     waits.then(|| Message::new("coordinators are replaced first, and workers when all coordinators are ready"))
-}
-
-pub(crate) fn counted(number: u32, one: &str, many: &str) -> String {
-    format!("{number} {}", if number == 1 { one } else { many })
 }

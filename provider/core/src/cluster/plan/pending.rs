@@ -18,7 +18,7 @@ use crate::path::Path;
 use crate::template::{ACCESS_LIST, CATALOG_LIST};
 
 /// Returns the pending work of an update with these changes.
-pub fn of(state: &ClusterState, inputs: &Inputs, changes: &[Change]) -> BTreeSet<Pending> {
+pub fn reasons(state: &ClusterState, inputs: &Inputs, changes: &[Change]) -> BTreeSet<Pending> {
     // The ports are closed in a separate update, after any other changes.
     let is_alone = changes.iter().all(|change| change.effect == Effect::Operational);
     let all = [

@@ -34,7 +34,8 @@ pub(crate) fn prior(inputs: Inputs) -> Prior {
     let mut outputs = Value::from(
         &json!({ "imageIds": { "coordinator": "ami-00000001", "worker": "ami-00000001" }, "region": "eu-central-1" }),
     );
-    outputs.put(&Path::field(STATE_KEY), Value::text("{}"));
+    outputs
+        .put(&Path::field(STATE_KEY), Value::text(json!({ "templateVersion": crate::template::VERSION }).to_string()));
     Prior::new("arn:aws:cloudformation:eu-central-1:123456789012:stack/joint/1", inputs, outputs).expect("a known form")
 }
 

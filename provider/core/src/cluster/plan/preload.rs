@@ -9,7 +9,6 @@ use crate::cluster::api::{Change, Plan, Prior};
 use crate::cluster::inputs::cache::{CacheMode, preloads};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
-use crate::template::{Feature, GUARDED};
 
 /// Replaces the workers if the list changes Alluxio's default share. Must match the condition `PreloadSetsShare`.
 pub fn set_effect(prior: &Prior, inputs: &Inputs, changes: &mut [Change]) {
@@ -42,16 +41,10 @@ pub fn notes(prior: Option<&Prior>, inputs: &Inputs, plan: &Plan) -> Vec<Message
         notes.push(Message::of(&PROPERTIES).text(note).field(&SHARE).text(" or ").field(&MODE));
     }
     if preloads(inputs) && plan.touches(&PRELOAD) {
-        let mut note = Message::of(&PRELOAD).text(": the folders load in the background");
-        let lists_in_alluxio = mode == CacheMode::Cluster && plan.template.next_version() < GUARDED;
-        if lists_in_alluxio || !plan.template.supports(Feature::DirectWrites) {
-            note = note.text("; writes to them are slower than to S3");
-        }
-        notes.push(note.text(if lists_in_alluxio {
-            ", and changes by other programs appear up to a minute late"
-        } else {
-            ", and files from other programs are visible at once but loaded about a minute later"
-        }));
+        notes.push(Message::of(&PRELOAD).text(
+            ": the folders load in the background, and files from other programs are visible at once but loaded about a \
+             minute later",
+        ));
     } else if preloads(inputs) && plan.replaces_workers() {
         notes.push(Message::of(&PRELOAD).text(": the new workers load the folders again"));
     }

@@ -20,14 +20,14 @@ pub fn is_enabled(inputs: &Inputs) -> bool {
 
 /// Returns the repair that is part of this update.
 #[must_use]
-pub fn of<'a>(prior: &'a Prior, inputs: &Inputs, plan: &Plan) -> Option<&'a Repair> {
+pub fn planned<'a>(prior: &'a Prior, inputs: &Inputs, plan: &Plan) -> Option<&'a Repair> {
     let is_update = plan.touches_stack() && plan.replace.is_empty() && !plan.template.involves_custom();
     (is_update && is_enabled(inputs)).then_some(&prior.private_state.repair)
 }
 
 /// Adds the repair's rolling updates, notes and unknown outputs to a plan.
 pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
-    let Some(repair) = of(prior, inputs, plan) else { return };
+    let Some(repair) = planned(prior, inputs, plan) else { return };
     plan.stable_outputs.retain(|name| !repair.outputs.contains(name));
     plan.unknown_outputs.extend(repair.outputs.iter().cloned());
     plan.repair_rolls = rolls_of(repair, prior, inputs, plan);

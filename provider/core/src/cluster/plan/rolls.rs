@@ -6,28 +6,26 @@ use starburst_schema::fields::{access, ec2, hive_metastore as hive, stack, super
 use starburst_schema::{Effect, FIELDS, NODE_GROUPS, Role};
 
 use super::rolling_update::{Group, RollSchedule};
-use super::template_version;
+use crate::cluster::api::node_times::{
+    COORDINATOR_DRAIN, DECOMMISSION, Estimate, GRACE_PERIODS, LONGEST_PAUSE, SLOW_HANDOVER, SLOW_TERMINATION,
+    TYPICAL_BOOT, TYPICAL_HANDOVER, TYPICAL_TERMINATION, WORKER_DRAIN,
+};
 use crate::cluster::api::{Change, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::node_times::{
-    COORDINATOR_DRAIN, DECOMMISSION, Estimate, GRACE_PERIODS, LONGEST_PAUSE, SLOW_TERMINATION, TYPICAL_BOOT,
-    TYPICAL_TERMINATION, WORKER_DRAIN,
-};
-use crate::cluster::plan::blue_green;
 use crate::cluster::workers::batches::{self, Batches};
 use crate::cluster::workers::owner;
 use crate::failure::{Message, Violation};
+use crate::old_stacks::features::Feature;
 use crate::path::Path;
-use crate::template::Feature;
 use crate::time::Millis;
 use crate::value::Value;
 
 /// Returns the batch settings for a role's group of `nodes` nodes. A restart replaces as many as possible at once,
 /// because old and new nodes cannot work together.
 #[must_use]
-pub fn batches_of(role: Role, inputs: &Inputs, version: u32, nodes: u32, restarts: bool) -> Batches {
+pub fn batches_of(role: Role, inputs: &Inputs, nodes: u32, restarts: bool) -> Batches {
     match role {
-        Role::Worker => batches::of(inputs, version, nodes, restarts),
+        Role::Worker => batches::sizes(inputs, nodes, restarts),
         Role::Coordinator if restarts => Batches { max: nodes, in_service: 0, batch: nodes },
         Role::Coordinator => Batches { max: nodes, in_service: nodes.saturating_sub(1), batch: 1 },
         Role::Metastore | Role::Superset => Batches { max: 1, in_service: 0, batch: 1 },
@@ -37,19 +35,23 @@ pub fn batches_of(role: Role, inputs: &Inputs, version: u32, nodes: u32, restart
 /// Returns the rolling updates that the changes cause, in execution order. A restart of the whole cluster supersedes
 /// those of coordinators and workers.
 #[must_use]
-pub fn of(template: &TemplateChange, prior: &Prior, inputs: &Inputs, changes: &[Change], restarts: bool) -> Vec<Roll> {
+pub fn caused(
+    template: &TemplateChange,
+    prior: &Prior,
+    inputs: &Inputs,
+    changes: &[Change],
+    restarts: bool,
+) -> Vec<Roll> {
     let rolls = NODE_GROUPS
         .iter()
         .map(|group| group.role)
         .filter(|role| !(restarts && matches!(role, Role::Worker | Role::Coordinator)));
-    let by_version = template_version::rolled(template, prior, inputs);
-    let caused =
-        rolls.map(|role| (role, causes(role, changes, &by_version))).filter(|(_, because)| !because.is_empty());
-    caused.filter_map(|(role, because)| of_role(role, template, &prior.inputs, inputs, because)).collect()
+    let rolled = rolls.map(|role| (role, causes(role, changes))).filter(|(_, because)| !because.is_empty());
+    rolled.filter_map(|(role, because)| of_role(role, template, &prior.inputs, inputs, because)).collect()
 }
 
-/// Returns the changes that replace a role's nodes. `by_version` lists the roles for which the template version does.
-fn causes(role: Role, changes: &[Change], by_version: &[Role]) -> Vec<Path> {
+/// Returns the changes that replace a role's nodes.
+fn causes(role: Role, changes: &[Change]) -> Vec<Path> {
     let version = Path::from(&stack::TEMPLATE_VERSION);
     let rolls = |change: &&Change| match change.effect {
         Effect::Roll(roles) => roles.contains(&role),
@@ -57,7 +59,8 @@ fn causes(role: Role, changes: &[Change], by_version: &[Role]) -> Vec<Path> {
         Effect::Restart => FIELDS.iter().any(|field| {
             change.path.is_within(field.path) && field.node_setting.is_some_and(|setting| setting.roles.contains(&role))
         }),
-        _ => change.path == version && by_version.contains(&role),
+        Effect::Operational => false,
+        _ => change.path == version,
     };
     changes.iter().filter(rolls).map(|change| change.path.clone()).collect()
 }
@@ -98,7 +101,7 @@ fn schedule(
     restarts: bool,
 ) -> (RollSchedule, Estimate) {
     let size = nodes(role, inputs);
-    let Batches { max, in_service, batch } = batches_of(role, inputs, template.next_version(), size, restarts);
+    let Batches { max, in_service, batch } = batches_of(role, inputs, size, restarts);
     let schedule = RollSchedule::of(Group { obsolete: current.min(size), desired: size, max, in_service, batch });
     let boots = schedule.boots + u32::from(size > current);
     // In a restart, the old workers cannot ask the new coordinator for its queries.
@@ -143,7 +146,7 @@ pub fn estimate(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Estimate {
     }
     let (current, size) = (nodes(Role::Worker, &prior.inputs), nodes(Role::Worker, inputs));
     let rest = if plan.is_blue_green() {
-        blue_green::duration(inputs)
+        blue_green_duration(inputs)
     } else if !plan.restart.is_empty() {
         of_restart(Role::Coordinator, prior, inputs, plan) + of_restart(Role::Worker, prior, inputs, plan)
     } else if size < current {
@@ -236,4 +239,11 @@ pub fn boot_timeout(inputs: &Inputs) -> Millis {
 #[must_use]
 pub fn drain_timeout(inputs: &Inputs) -> Millis {
     inputs.duration(&ec2::ROLLING_UPDATE_DRAIN_TIMEOUT).unwrap_or_default()
+}
+
+/// Returns the typical and maximum duration of a blue/green update. The workers boot after the coordinators,
+/// and wait for the checks.
+pub fn blue_green_duration(inputs: &Inputs) -> Estimate {
+    let handover = Estimate::between(TYPICAL_HANDOVER, Millis(drain_timeout(inputs).0 + SLOW_HANDOVER.0));
+    boot_time(inputs) * 2 + handover
 }

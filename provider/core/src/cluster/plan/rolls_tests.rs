@@ -67,7 +67,7 @@ fn batches_and_floor_follow_the_settings() {
 #[test]
 fn a_restart_asks_for_no_larger_batch_than_cloudformation_takes() {
     let inputs = base();
-    let batches = [3, 100, 101, 1000].map(|nodes| rolls::batches_of(Role::Worker, &inputs, VERSION, nodes, true).batch);
+    let batches = [3, 100, 101, 1000].map(|nodes| rolls::batches_of(Role::Worker, &inputs, nodes, true).batch);
     assert_eq!(batches, [3, 100, 100, 100]);
 }
 

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use starburst_schema::codes::input::{INPUT_NEEDS_VERSION, PASSWORD_UNKNOWN, SECRET_SHOWN, WEB_PORTS_CLOSED};
-use starburst_schema::fields::{alluxio, catalogs, s3, stack};
+use starburst_schema::codes::input::{PASSWORD_UNKNOWN, SECRET_SHOWN, WEB_PORTS_CLOSED};
+use starburst_schema::fields::{alluxio, catalogs, stack};
 use starburst_schema::{Effect, Kind};
 
-use super::template_version::needs_version;
-use crate::cluster::api::Prior;
+use crate::cluster::api::{Prior, TemplateChange};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks::{self, Leaf};
 use crate::cluster::inputs::passwords::{self, PASSWORD_PARAMETERS, Password};
@@ -15,49 +14,20 @@ use crate::cluster::inputs::web_ports;
 use crate::cluster::validate::local_fields;
 use crate::failure::{Message, Violation};
 use crate::path::{Path, Step};
-use crate::template::Feature;
 
-/// Returns the violations for this version of the bundled template. Version 0 means a custom template.
-pub fn violations(prior: Option<&Prior>, inputs: &Inputs, version: u32) -> Vec<Violation> {
-    let hides = Feature::HiddenPasswords.is_in(version);
+/// Returns the violations. Only the bundled template hides passwords.
+pub fn violations(prior: Option<&Prior>, inputs: &Inputs, template: &TemplateChange) -> Vec<Violation> {
+    let hides = template.is_bundled();
     let mut found = shown(inputs, hides);
     found.extend(uploaded(inputs));
     found.extend(placeholders(prior.filter(|_| hides), inputs));
-    // An imported stack can have secret properties that its inputs do not show.
-    let is_unchanged = prior.is_some_and(|prior| loses_secret_key(&prior.inputs, prior.private_state.template_version));
-    if loses_secret_key(inputs, version) && !is_unchanged {
-        let otherwise = "give both S3 keys as values, or both as ARNs";
-        let path = Path::from(&s3::ACCESS_KEY_SECRET_ARN);
-        found.push(needs_version(path, Feature::SecretKeyAlone.since(), version, otherwise));
-    }
     if let Some(field) = web_ports::exposed_secret_input(inputs).filter(|_| hides) {
         let message =
             "only the nodes reach Alluxio's web ports 19999 and 30000, which could show a secret of this input";
         let instead = Message::new("forward them by Session Manager or SSH");
         found.push(Violation::warning(&WEB_PORTS_CLOSED, Path::from(field), Message::new(message), instead));
     }
-    if version > 0 && !hides {
-        marks::walk(inputs, &Path::root(), &mut |path, text| {
-            if passwords::is_reference(&text) && passwords::secret_arn(&text) != text {
-                let message =
-                    Message::new(format!("nodes of template version {version} cannot read a key of a secret"));
-                let instead = Message::new("set ")
-                    .field(&stack::TEMPLATE_VERSION)
-                    .text(format!(" = `{}`", Feature::HiddenPasswords.since()));
-                found.push(Violation::warning(&INPUT_NEEDS_VERSION, path.clone(), message, instead));
-            }
-        });
-    }
     found
-}
-
-/// Older templates store the secret key only together with an access key or secret properties of Alluxio.
-fn loses_secret_key(inputs: &Inputs, version: u32) -> bool {
-    version > 0
-        && !Feature::SecretKeyAlone.is_in(version)
-        && inputs.text(&s3::ACCESS_KEY_SECRET_ARN).is_some()
-        && inputs.is_absent(&s3::SECRET_KEY_SECRET_ARN)
-        && inputs.is_absent(&alluxio::SECRET_PROPERTIES)
 }
 
 fn shown(inputs: &Inputs, hides: bool) -> Vec<Violation> {
@@ -118,8 +88,8 @@ fn remedy(leaf: &Leaf) -> Message {
 fn placeholders(prior: Option<&Prior>, inputs: &Inputs) -> Vec<Violation> {
     let mut found = Vec::new();
     for (field, _) in PASSWORD_PARAMETERS {
-        let now = passwords::of(inputs, field);
-        if prior.is_some_and(|prior| passwords::of(&prior.inputs, field) == now) {
+        let now = passwords::in_input(inputs, field);
+        if prior.is_some_and(|prior| passwords::in_input(&prior.inputs, field) == now) {
             continue;
         }
         found.extend(now.into_iter().filter(Password::is_kept).map(|password| {

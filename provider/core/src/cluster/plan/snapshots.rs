@@ -1,15 +1,12 @@
 //! A snapshot fills a volume only when that is created, and CloudFormation cannot change or remove it later.
 
 use starburst_schema::codes::input::SNAPSHOT_NOT_USED;
-use starburst_schema::fields::stack::TEMPLATE_VERSION;
 
-use super::template_version::needs_version;
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::data_volumes::{DATA_VOLUMES, DataVolume};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
-use crate::template::Feature;
 
 /// Checks a create, or an update that keeps the stack.
 pub fn violations(prior: Option<&Prior>, inputs: &Inputs, plan: &Plan) -> impl Iterator<Item = Violation> {
@@ -30,20 +27,7 @@ fn violation(volume: &DataVolume, prior: Option<&Prior>, inputs: &Inputs, plan: 
     }
     let existing = prior.filter(|prior| volume.exists(&prior.inputs));
     let source = existing.and_then(|prior| volume.source(&prior.private_state.derived));
-    if existing.is_some() && wanted.is_some() && wanted.as_deref() != source {
-        return Some(volume_exists(volume));
-    }
-    let (since, version) = (Feature::Snapshots.since(), plan.template.next_version());
-    match (source, wanted) {
-        _ if plan.template.supports(Feature::Snapshots) => None,
-        (Some(_), _) => {
-            let message =
-                format!("the volume of {name} was restored from a snapshot, which version {version} cannot keep");
-            let instead = Message::new(format!("use version {since} or later"));
-            Some(Violation::error(&SNAPSHOT_NOT_USED, Path::from(&TEMPLATE_VERSION), Message::new(message), instead))
-        }
-        (None, wanted) => wanted.map(|_| needs_version(path, since, version, "leave it out")),
-    }
+    (existing.is_some() && wanted.is_some() && wanted.as_deref() != source).then(|| volume_exists(volume))
 }
 
 /// Returns the error of a snapshot for a volume that was created without it.

@@ -14,7 +14,6 @@ use crate::cluster::workers::owner::Owner;
 use crate::failure::Message;
 use crate::path::Path;
 use crate::ports::Stack;
-use crate::template::Feature;
 use crate::value::Value;
 
 /// Returns whether the provider is configured to ignore this tag key.
@@ -109,7 +108,7 @@ pub fn launch_tags_note(inputs: &Inputs, plan: &Plan) -> Option<Message> {
     let keeps_old_tags = |role| has_launch_template(role, inputs) && !gets_new_tags(role, inputs, plan);
     let lags = plan.touches(&stack_fields::TAGS)
         && plan.replace.is_empty()
-        && plan.template.supports(Feature::LaunchTags)
+        && plan.template.is_bundled()
         && NODE_GROUPS.iter().any(|group| keeps_old_tags(group.role));
     lags.then(|| {
         Message::new("the nodes' root volumes and interfaces get the new tags at their next rolling update, not before")

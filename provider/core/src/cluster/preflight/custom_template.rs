@@ -3,7 +3,7 @@
 use starburst_schema::codes::input::{KEY_TWICE, NOT_CHECKED, OTHER_NUMBER};
 use starburst_schema::fields::stack;
 
-use super::Case;
+use super::case::Case;
 use crate::cluster::api::StackTemplate;
 use crate::cluster::custom_template::{self, Before, CustomTemplate};
 use crate::cluster::validate::Violations;
@@ -11,7 +11,6 @@ use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
 use crate::ports::Ports;
 use crate::stack::diagnosis::call_failure::from_call;
-use crate::template::expected;
 use crate::template::yaml::ParseWarning;
 
 /// Reads the custom template and checks the inputs against it. Returns `None` for the bundled template or a rejected
@@ -90,7 +89,7 @@ pub async fn exchange(
     let next = match (custom, plan.template.after) {
         (Some(custom), _) => custom.tree.clone(),
         (None, StackTemplate::Custom) => None,
-        (None, StackTemplate::Bundled(version)) => Some(expected::tree(version).clone()),
+        (None, StackTemplate::Bundled(_)) => Some(crate::template::tree().clone()),
     };
     if let Some(violation) = next.and_then(|next| custom_template::retyped(&before, &next, custom.is_some())) {
         found.push(violation);

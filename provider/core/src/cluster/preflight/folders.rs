@@ -1,5 +1,6 @@
 //! Reads each local folder and each archive in S3 once, however many rules need it.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -70,4 +71,15 @@ impl Folders {
         }
         known.get(&wanted).cloned()
     }
+}
+
+/// Returns whether the engine reads a folder's file as a catalog.
+pub fn is_catalog(name: &str) -> bool {
+    name.starts_with("etc/catalog/") && name.ends_with(".properties")
+}
+
+/// Returns the path and text of each catalog in a folder.
+pub fn catalog_files(entries: &[LocalEntry]) -> impl Iterator<Item = (&str, Cow<'_, str>)> {
+    let files = entries.iter().filter(|entry| is_catalog(&entry.name));
+    files.map(|entry| (entry.name.as_str(), entry.text()))
 }

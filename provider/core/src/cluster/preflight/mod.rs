@@ -1,176 +1,53 @@
 //! Checks that need to read from AWS. They run in previews and again before the first mutating call, use only
 //! read-only calls, and report all violations together.
 
-mod access;
-mod alluxio_reads;
-mod aws_catalogs;
-mod bucket_policy;
-mod catalog_names;
-mod catalog_permissions;
+mod account;
+mod case;
 mod configuration;
-mod contents;
 mod custom_template;
-#[cfg(test)]
-mod custom_template_tests;
-mod deleted_groups;
-mod duration;
-#[cfg(test)]
-mod duration_tests;
-mod encryption;
-mod files;
 pub(super) mod folders;
-mod groups_file;
-mod handover;
-mod heap;
-mod identity_providers;
-mod ignored_lines;
-mod incomplete_catalogs;
-mod inline_properties;
-mod jvm_options;
-mod known_bugs;
-mod nat;
-mod network;
-mod node_paths;
-mod nodes;
-mod objects;
-mod other_clusters;
-mod other_files;
-mod outbound;
 pub mod planned_resources;
-mod policy_size;
-mod preload;
-mod presto_settings;
-mod prestodb_catalogs;
-mod property_values;
-mod proxy;
-mod quotas;
 mod reads;
-mod references;
-mod regions;
-mod related_properties;
-mod removed;
-mod replaced;
-mod s3_settings;
 mod scope;
-mod server_config;
-mod shared_properties;
-mod single_machine;
-mod snapshots;
-mod storage;
-mod tags;
-mod text_values;
-mod user_data;
-mod variables;
-mod worker_capacity;
 
 #[cfg(test)]
+mod custom_template_tests;
+#[cfg(test)]
 mod fake_aws;
-mod launch_template_versions;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-
-use starburst_schema::Field;
 use starburst_schema::codes::input::TYPE_NOT_OFFERED;
 use starburst_schema::codes::refused::NAME_TAKEN;
-use starburst_schema::fields::{alluxio, presto, settings, stack};
+use starburst_schema::fields::stack;
 
+use self::account::{
+    duration, encryption, launch_template_versions, network, nodes, objects, preload, regions, replaced, snapshots,
+    storage, tags,
+};
+use self::case::Case;
+use self::configuration::{files, property_values, worker_capacity};
 use self::folders::Folders;
-use self::reads::Readings;
 use self::scope::Scope;
 use super::api::{Context, Plan, Prior, Replaces, Requester, Settings};
-use super::inputs::access::{CERTIFICATES, CONTROLS, LOGINS};
 use super::inputs::marks;
 use super::plan::{endpoints, engine};
-use super::request::{assets, derive, pending};
-use super::validate::{Violations, local_fields};
+use super::request::pending;
+use super::validate::Violations;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::ownership::{OWNER_TAG, owner_tag};
-use crate::cluster::inputs::uploads;
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::live_stack::LiveStack;
 use crate::cluster::observe::{public_address, shared_endpoints};
-use crate::cluster::request::inline_policies::predicted_stack;
 use crate::cluster::workers::capacity;
 use crate::failure::{Advice, Client, Failure, Message, Severity, Violation};
+use crate::old_stacks::features::Feature;
+use crate::old_stacks::versions;
 use crate::path::Path;
 use crate::ports::{Ports, Stack};
 use crate::stack::Goal;
 use crate::stack::status::StackStatus;
 use crate::stack::table::{self, Decision};
-use crate::template::{Engine, Feature};
-
-/// The change being checked and the data read for it.
-struct Case<'a> {
-    prior: Option<&'a Prior>,
-    inputs: &'a Inputs,
-    plan: &'a Plan,
-    /// The plan's engine, or the release that a new cluster finds in its mirror.
-    engine: Option<Engine>,
-    region: String,
-    partition: String,
-    read: &'a Readings,
-    folders: Folders,
-}
-
-impl Case<'_> {
-    /// Returns whether the nodes get another release of Trino, another cache, other guards, other security inputs or
-    /// another version of the template.
-    fn nodes_differ(&self) -> bool {
-        self.plan.changes_engine
-            || self.plan.touches(&alluxio::MODE)
-            || self.plan.touches(&presto::DISABLED_GUARDS)
-            || LOGINS.iter().chain(&CONTROLS).chain(&CERTIFICATES).any(|field| self.switches(field))
-            || self.plan.touches(&presto::INTERNAL_TLS)
-            || settings::FIELDS.iter().any(|field| self.plan.touches(field))
-            || self.plan.template.other_version().is_some()
-    }
-
-    /// Returns the release that nodes install, if the engine is known to be Trino.
-    fn release(&self) -> Option<u32> {
-        self.engine?.trino_release()
-    }
-
-    /// Returns whether a bootstrap script runs. It may still correct or add files, so their mistakes are only warnings.
-    fn has_script(&self) -> bool {
-        self.inputs.is_written(&presto::BOOTSTRAP_SCRIPT)
-    }
-
-    /// Returns whether the engine has not yet run with this value.
-    fn is_new(&self, path: &Path) -> bool {
-        self.plan.changes_engine || self.changes(path)
-    }
-
-    /// Returns whether a value differs from that of the running cluster. An archive also changes with its checksum.
-    fn changes(&self, path: &Path) -> bool {
-        let differs = |path: &Path| {
-            self.prior.is_none_or(|prior| prior.inputs.at(path).exposed() != self.inputs.at(path).exposed())
-        };
-        differs(path) || folders::checksum_field(path).is_some_and(|field| differs(&Path::from(field)))
-    }
-
-    /// Returns whether an input is added or removed.
-    fn switches(&self, field: &Field) -> bool {
-        self.prior.is_some_and(|prior| prior.inputs.is_written(field) != self.inputs.is_written(field))
-    }
-
-    /// Returns the stack that these inputs would create.
-    fn stack(&self, inputs: &Inputs) -> Stack {
-        predicted_stack(inputs, self.derived(inputs), &self.partition, &self.region)
-    }
-
-    /// Returns the derived parameters. Local files get placeholder names of the right length, which suffices here.
-    fn derived(&self, inputs: &Inputs) -> BTreeMap<String, String> {
-        let (bucket, prefix) = (uploads::bucket(inputs).unwrap_or_default(), uploads::prefix(inputs));
-        let uploaded = local_fields(inputs)
-            .map(|field| (Path::from(field), format!("s3://{bucket}/{}", assets::key_of(&prefix, field, &[]))));
-        derive::derive(&derive::DeriveContext {
-            uploaded: &uploaded.collect(),
-            ..derive::DeriveContext::new(self.prior, inputs, self.plan, &self.read.facts, &self.region, &self.partition)
-        })
-    }
-}
 
 /// Runs the checks that need AWS and returns the data read. A create reads everything; an update reads only what the
 /// changed inputs need.
@@ -188,9 +65,12 @@ pub async fn preflight(
     let is_custom = plan.template.is_custom();
     // Switching from a custom template to the bundled one needs the same reads as a new cluster.
     let scope = Scope { name: prior.is_none(), ..Scope::of(plan, prior.is_none() || plan.template.leaves_custom()) };
-    let has_other_endpoints = plan.template.other_version().is_some() && endpoints::differ_by_version(inputs);
+    let is_upgrade = plan.template.other_version().is_some();
+    let has_other_endpoints = is_upgrade && endpoints::differ_by_version(inputs);
     let scope = Scope {
         network: scope.network || has_other_endpoints,
+        mount: scope.mount || is_upgrade,
+        assets: scope.assets || is_upgrade,
         types: scope.types
             || preload::is_due(inputs, plan)
             || capacity::may_change(inputs, plan)
@@ -203,10 +83,9 @@ pub async fn preflight(
         None => replaced::release(ports, requester, inputs, &mut read).await?,
         Some(prior) => read.facts.live = LiveStack::read(ports, &prior.id).await?,
     }
-    let current = plan.template.versions().and_then(|(number, _)| crate::template::version(number));
-    if let Some(version) = current.filter(|version| Feature::BlueGreen.is_in(version.number)) {
+    if let Some((version, _)) = plan.template.versions().filter(|(own, _)| Feature::BlueGreen.is_in(*own)) {
         read.facts.stack = read.facts.live.as_ref().map(|live| live.stack.clone());
-        read.facts.stack.iter_mut().for_each(|stack| version.add_left_out(&mut stack.parameters));
+        read.facts.stack.iter_mut().for_each(|stack| versions::add_omitted(version, &mut stack.parameters));
     }
     if let Some(live) = read.facts.live.as_ref().filter(|live| public_address::may_be_added(&live.stack, inputs, plan))
     {
@@ -240,39 +119,11 @@ pub async fn preflight(
     network::rules(&case, scope, &mut found);
     if !is_custom {
         nodes::rules(&case, &mut found);
-        // Emulators have no catalog of images, and no default key.
-        if !settings.basic_resources {
-            nodes::newest_images(&case, &mut found);
-            encryption::of_volumes(ports, &case, &mut found).await;
-        }
-        encryption::of_exchange(&case, &mut found);
-        access::rules(&case, &mut found);
-        policy_size::rules(&case, &mut found);
-        removed::of_catalogs(&case, &mut found);
-        presto_settings::of_catalogs(&case, &mut found);
-        s3_settings::of_catalogs(&case, &mut found);
-        catalog_permissions::rules(&case, &mut found);
-        aws_catalogs::of_inputs(&case, &mut found);
-        incomplete_catalogs::of_inputs(&case, &mut found);
-        node_paths::of_catalogs(&case, &mut found);
-        identity_providers::rules(&case, &mut found);
-        inline_properties::rules(&case, &mut found);
-        property_values::rules(ports, &case, &mut found).await;
-        quotas::rules(&case, &mut found);
-        user_data::rules(&case, &mut found);
-        references::rules(context, &case, &mut found).await;
-        other_clusters::rules(ports, &case, requester, &mut found).await;
-        nat::rules(ports, &case, &mut found).await;
-        known_bugs::rules(&case, &mut found);
-        prestodb_catalogs::rules(ports, &case, &mut found).await;
-        alluxio_reads::of_catalogs(&case, &mut found);
-        duration::of_boot(&case, &mut found);
-        proxy::ports(&case, &mut found);
-        deleted_groups::rules(&case, &mut found);
-        handover::rules(ports, &case, &mut found).await;
-        objects::rules(ports, &case, &mut found).await;
-        preload::rules(ports, &case, &mut found).await;
-        tags::of_services(settings, inputs, &mut found);
+    }
+    // The resize of an old stack leaves the rest as it is.
+    if !is_custom && !plan.template.stays_old() {
+        account::of_bundled_template(context, &case, &mut found).await;
+        configuration::of_inputs(ports, &case, &mut found).await;
     }
     let folder_threads = worker_capacity::rules(ports, &case, &mut found).await;
     let restores = snapshots::rules(ports, &case, &mut found).await?;

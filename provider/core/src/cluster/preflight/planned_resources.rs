@@ -11,12 +11,13 @@ use super::scope::Scope;
 use crate::cluster::api::Context;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::plan::plan;
-use crate::cluster::request::derive::{DeriveContext, derive};
+use crate::cluster::request::derive::derive;
+use crate::cluster::request::derive_context::DeriveContext;
 use crate::cluster::request::inline_policies::predicted_stack;
 use crate::cluster::request::{self, metastore_type};
 use crate::failure::Failure;
 use crate::ports::ParameterValue;
-use crate::template::expected::{self, Expected};
+use crate::template::expected::Expected;
 use crate::template::launch_tags;
 use crate::value::Value;
 
@@ -47,15 +48,14 @@ pub async fn planned_resources(context: Context<'_>, inputs: &Inputs) -> Result<
     }
     let scope = Scope { network: true, types: true, small_types: true, images: true, ..Scope::default() };
     let (facts, plan) = (reads::read(ports, &known, scope).await?.facts, plan(None, &known));
-    let (region, partition, version) =
-        (ports.identity.region(), ports.identity.partition(), plan.template.next_version());
+    let (region, partition) = (ports.identity.region(), ports.identity.partition());
     let derived = derive(&DeriveContext {
         tags: &request::users_tags(settings, &known),
         ..DeriveContext::new(None, &known, &plan, &facts, &region, &partition)
     });
-    let mut template = expected::tree(version).clone();
+    let mut template = crate::template::tree().clone();
     let parameters = derived.iter().map(|(name, text)| (name.clone(), ParameterValue::Text(text.clone())));
-    launch_tags::write_into_tree(&mut template, version, &parameters.collect());
+    launch_tags::write_into(&mut template, &parameters.collect());
     let stack = predicted_stack(&known, derived, &partition, &region);
     let expected = Expected::over(template, &stack, &region);
     let with_type = |name: String| {

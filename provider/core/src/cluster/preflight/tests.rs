@@ -135,9 +135,10 @@ fn every_rule_reports_code_and_path() {
         (
             "foreign bucket",
             |world| {
-                world.buckets.insert("my-bucket".into(), "us-east-1".into());
+                let region = world.buckets.insert("my-bucket".into(), "us-east-1".into());
+                world.buckets.extend(region.map(|region| ("assets".into(), region)));
             },
-            &[],
+            &[("stack.assetBucket", "\"assets\"")],
             1141,
             "alluxio.s3RootMount",
         ),
@@ -573,9 +574,9 @@ fn every_preflight_code_has_a_test() {
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
     // `access/large.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`, `coordinator_count.rs`,
-    // `snapshots.rs`, `company.rs`, `property_values.rs`, `scaling/capacity.rs` and `answers.rs`; and
+    // `snapshots.rs`, `company.rs`, `property_values.rs`, `scaling/capacity.rs`, `answers.rs` and `old_stacks.rs`; and
     // `client_suite/guards.rs`.
-    let on_the_simulator = (1168..=1228).collect::<Vec<_>>();
+    let on_the_simulator = (1168..=1229).filter(|number| *number != 1214).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

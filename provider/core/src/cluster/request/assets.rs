@@ -6,20 +6,18 @@ use starburst_schema::codes::input::BUCKET_FOR_ASSETS;
 use starburst_schema::format::s3_parts;
 use starburst_schema::{FIELDS, Field, Kind, fields};
 
+use crate::cluster::api::Settings;
 use crate::cluster::custom_template::{Source, url_of};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::{local_entries, unreadable};
 use crate::cluster::inputs::parameters::{Uploaded, scalar};
-use crate::cluster::inputs::recorded;
 use crate::cluster::inputs::uploads::{self, bucket, content_digest, prefix};
 use crate::cluster::observe::facts::Facts;
-use crate::cluster::request;
 use crate::failure::{Failure, Message, Violation};
 use crate::path::Path;
-use crate::ports::{CallErrorKind, LocalEntry, Ports, Progress, StackRequest, TemplateSource};
+use crate::ports::{CallErrorKind, LocalEntry, Ports, TemplateSource};
 use crate::stack::diagnosis::call_failure::from_call;
-use crate::template::additions::Additions;
-use crate::template::{self, Feature, MAX_BODY_BYTES, UPLOAD_DIGEST_LENGTH};
+use crate::template::{MAX_BODY_BYTES, UPLOAD_DIGEST_LENGTH, VERSION};
 use crate::value::{FileSource, FileValue, Value};
 
 /// A file or folder, ready to be uploaded.
@@ -174,79 +172,47 @@ pub async fn custom_template(
         Source::Body(body) => {
             let bucket = inputs.text(&fields::stack::ASSET_BUCKET).unwrap_or_default();
             let key = format!("{}/template-{}", prefix(inputs), content_digest(body.as_bytes()));
-            hosted(ports, inputs, &bucket, &key, body.clone(), upload).await?
+            if upload != Upload::No {
+                put(ports, inputs, &bucket, &key, body.clone().into_bytes()).await?;
+            }
+            TemplateSource::Hosted { url: url_of(&bucket, &ports.identity.region(), &key), text: body.clone() }
         }
     };
     Ok(Some(source))
 }
 
-/// Sends the full bundled template through S3 if the inline form is too large, or if `whole` requires the readable script.
-/// If the upload fails and the inline form fits, warns and sends that instead.
-///
-/// # Errors
-/// The template is too large to send inline and could not be uploaded.
-pub async fn host_bundled(
-    ports: Ports<'_>,
-    inputs: &Inputs,
-    request: &mut StackRequest,
-    version: u32,
-    additions: Additions,
-    whole: bool,
-    upload: Upload,
-) -> Result<(), Failure> {
-    let fits = if additions.is_empty() {
-        request::refuse_too_large(&request.template)
-    } else {
-        Err(Failure::invalid(vec![needs_bucket()]))
+/// Returns the source of the bundled template with this text. [`put_template`] uploads it.
+pub fn bundled_template(ports: Ports<'_>, settings: &Settings, inputs: &Inputs, text: String) -> TemplateSource {
+    let (bucket, key) = (bucket(inputs).unwrap_or_default(), template_key(inputs, &text));
+    // MiniStack reads templates only from its own endpoint.
+    let url = match ports.objects.endpoint().filter(|_| settings.basic_resources) {
+        Some(endpoint) => format!("{}/{bucket}/{key}", endpoint.trim_end_matches('/')),
+        None => url_of(&bucket, &ports.identity.region(), &key),
     };
-    let is_needed = matches!(request.template, TemplateSource::Text(_)) && (whole || fits.is_err());
-    let (true, Some(bundled), Some(bucket)) = (is_needed, template::version(version), bucket(inputs)) else {
-        return fits;
-    };
-    let mut text = bundled.with_settings(&recorded::settings(inputs, version));
-    template::launch_tags::write_into_text(&mut text, version, &request.parameters);
-    additions.write_into(&mut text);
-    if Feature::PackedUploads.is_in(version) && !whole {
-        bundled.pack_script(&mut text);
-    }
-    let key = format!("{}/{TEMPLATE}{version}-{}.yaml", prefix(inputs), content_digest(text.as_bytes()));
-    match hosted(ports, inputs, &bucket, &key, text, upload).await {
-        Ok(source) => {
-            request.template = source;
-            Ok(())
-        }
-        Err(refused) => {
-            let warning =
-                Message::new(format!("could not upload the template to bucket {bucket}: ")).then(refused.summary);
-            ports.progress.report(Progress::Warning(warning));
-            fits
-        }
-    }
+    TemplateSource::Hosted { url, text }
 }
 
-/// Returns the error of a cluster whose long lists cannot be uploaded.
-pub fn needs_bucket() -> Violation {
-    let message = Message::new("the lists of this cluster are too long for a request, so they must travel through S3");
+/// Uploads the bundled template, even if it exists: an object that somebody has changed would block every update.
+///
+/// # Errors
+/// There is no bucket, or the upload failed.
+pub async fn put_template(ports: Ports<'_>, inputs: &Inputs, text: &str) -> Result<(), Failure> {
+    let bucket = bucket(inputs).ok_or_else(|| Failure::invalid(vec![needs_bucket("there is none to use")]))?;
+    put(ports, inputs, &bucket, &template_key(inputs, text), text.into()).await
+}
+
+fn template_key(inputs: &Inputs, text: &str) -> String {
+    format!("{}/{TEMPLATE}{VERSION}-{}.json", prefix(inputs), content_digest(text.as_bytes()))
+}
+
+/// Returns the error of a cluster without a bucket for its template.
+pub fn needs_bucket(why: &str) -> Violation {
     Violation::error(
         &BUCKET_FOR_ASSETS,
         Path::from(&fields::stack::ASSET_BUCKET),
-        message,
-        Message::new("set it to a writable bucket in the cluster's region"),
+        Message::new(format!("CloudFormation reads the cluster's template from a bucket, but {why}")),
+        Message::new("set it to a writable bucket of Amazon S3 in the cluster's region"),
     )
-}
-
-async fn hosted(
-    ports: Ports<'_>,
-    inputs: &Inputs,
-    bucket: &str,
-    key: &str,
-    text: String,
-    upload: Upload,
-) -> Result<TemplateSource, Failure> {
-    if upload != Upload::No {
-        store(ports, inputs, bucket, key, text.clone().into_bytes()).await?;
-    }
-    Ok(TemplateSource::Hosted { url: url_of(bucket, &ports.identity.region(), key), text })
 }
 
 async fn pack(ports: Ports<'_>, field: &Field, value: &Value, prefix: &str) -> Result<Option<Packed>, Failure> {

@@ -7,7 +7,7 @@ use starburst_schema::fields::{presto, stack as stack_fields};
 use starburst_schema::outputs::COORDINATOR_ADDRESS;
 use starburst_schema::{DerivedParameter, FIELDS};
 
-use super::derive::DeriveContext;
+use super::derive_context::DeriveContext;
 use super::inline_policies::predicted_stack;
 use super::{list_objects, managed_policies, pending, rollback, secrets};
 use crate::cluster::api::state::{ClusterState, STATE_VERSION};
@@ -17,19 +17,21 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::local_files::unreadable;
 use crate::cluster::inputs::long_lists;
 use crate::cluster::inputs::parameters::{self, Uploaded};
+use crate::cluster::inputs::recorded;
 use crate::cluster::inputs::uploads;
 use crate::cluster::observe::facts::Facts;
+use crate::cluster::observe::live_stack::LiveStack;
 use crate::cluster::observe::named_secrets;
-use crate::cluster::plan::{Live, plan_with_live_values, stack_policy, tags, template_version};
+use crate::cluster::plan::{Live, plan_with_live_values, tags};
 use crate::cluster::request::assets::{self, Upload};
 use crate::cluster::request::{self, RequestData, derive, next_generation};
 use crate::cluster::workers::live::Scaled;
 use crate::cluster::workers::owner::at_size;
 use crate::failure::Failure;
+use crate::old_stacks::resize;
 use crate::path::Path;
-use crate::ports::{OnFailure, StackRequest};
+use crate::ports::{OnFailure, ParameterValue, StackRequest, TemplateSource};
 use crate::template;
-use crate::template::Feature;
 use crate::template::additions::{Additions, client_rules};
 
 /// The data needed to build a request.
@@ -59,7 +61,7 @@ impl RequestBuilder<'_> {
         self.upload(self.draft().await?, upload).await
     }
 
-    /// The first half of [`Self::build`], which makes no call. The bundled template is inline, whatever its size.
+    /// The first half of [`Self::build`], which makes no call.
     ///
     /// # Errors
     /// A file cannot be read, or the state does not know the stack's generation.
@@ -69,7 +71,7 @@ impl RequestBuilder<'_> {
         let mut state = next_state(prior, &uploaded);
         let live = facts.live.as_ref().map(|live| &live.stack);
         state.default_tags = Some(settings.default_tags.clone());
-        note_template(&mut state, facts.custom_template.as_ref(), template_version::target_version(prior, inputs));
+        note_template(&mut state, facts.custom_template.as_ref(), plan.template.next_version());
         let before = std::mem::replace(&mut state.derived, self.derived(&uploaded));
         let source = assets::custom_template(ports, inputs, facts, Upload::No).await?;
         // For the bundled template, `write_into` sets the live worker count below.
@@ -93,6 +95,12 @@ impl RequestBuilder<'_> {
         }
         if let Some(scaled) = scaled.filter(|_| facts.custom_template.is_none()) {
             scaled.write_into(&mut request, plan);
+        }
+        if let Some((prior, live)) = prior.zip(facts.live.as_ref()).filter(|_| plan.template.stays_old()) {
+            keep_old_template(prior, live, &mut request, &mut state);
+        } else if state.template_version == template::VERSION {
+            let text = template::for_upload(&request.parameters, recorded::settings(inputs), self.additions(&state));
+            request.template = assets::bundled_template(ports, settings, inputs, text);
         }
         if let Some(prior) = prior {
             facts.stack.iter().try_for_each(|stack| next_generation::refuse_unknown(prior, plan, stack, &request))?;
@@ -134,13 +142,13 @@ impl RequestBuilder<'_> {
         RequestBuilder { inputs: &inputs, plan: &plan, ..self }.draft().await.ok().map(|(request, _)| request)
     }
 
-    /// The second half of [`Self::build`]: stores what the draft refers to, and a template that is too large.
+    /// The second half of [`Self::build`]: stores the template, and what it refers to.
     ///
     /// # Errors
     /// A file has changed since the draft, or an AWS call failed.
     pub async fn upload(
         self,
-        (mut request, mut state): (StackRequest, ClusterState),
+        (request, mut state): (StackRequest, ClusterState),
         upload: Upload,
     ) -> Result<(StackRequest, ClusterState), Failure> {
         let Self { context: Context { ports, .. }, prior, inputs, facts, .. } = self;
@@ -153,19 +161,25 @@ impl RequestBuilder<'_> {
             state.secret_versions = named_secrets::versions(ports, inputs, before, &state.secret_versions).await;
         }
         assets::custom_template(ports, inputs, facts, upload).await?;
-        let (version, mut additions) = (state.template_version, Additions::default());
-        if Feature::LongLists.is_in(version) {
-            let (partition, region) = (ports.identity.partition(), ports.identity.region());
-            additions.rules =
-                client_rules(version, &predicted_stack(inputs, state.derived.clone(), &partition, &region).parameters);
-            additions.policies = managed_policies::documents(inputs, &state.derived, version, &region);
+        if let TemplateSource::Hosted { text, .. } = &request.template
+            && facts.custom_template.is_none()
+            && upload != Upload::No
+        {
+            assets::put_template(ports, inputs, text).await?;
             if upload == Upload::Yes {
-                list_objects::upload(ports, inputs, long_lists::of(inputs, version), &state.derived).await?;
+                list_objects::upload(ports, inputs, long_lists::needed(inputs, template::VERSION), &state.derived)
+                    .await?;
             }
         }
-        let whole = self.keeps_whole_text().await;
-        assets::host_bundled(ports, inputs, &mut request, version, additions, whole, upload).await?;
         Ok((request, state))
+    }
+
+    fn additions(self, state: &ClusterState) -> Additions {
+        let (partition, region) = (self.context.ports.identity.partition(), self.context.ports.identity.region());
+        Additions {
+            rules: client_rules(&predicted_stack(self.inputs, state.derived.clone(), &partition, &region).parameters),
+            policies: managed_policies::documents(self.inputs, &state.derived, &region),
+        }
     }
 
     async fn local_files(self, upload: Upload) -> Result<Uploaded, Failure> {
@@ -174,23 +188,6 @@ impl RequestBuilder<'_> {
             prior.map(|prior| assets::Before { inputs: &prior.inputs, uploaded: &prior.private_state.uploaded });
         let (bucket, prefix) = (inputs.text(&stack_fields::ASSET_BUCKET), uploads::prefix(inputs));
         assets::places(context.ports, inputs, before, (bucket.as_deref(), &prefix), upload).await
-    }
-
-    /// Returns whether the stack has the readable node script and a stack policy. The packed script is in other
-    /// resources, and the policy may forbid deleting the current ones.
-    async fn keeps_whole_text(self) -> bool {
-        let kept = self.plan.template.versions().filter(|(had, next)| had == next);
-        let script = kept.and_then(|(number, _)| template::version(number)?.script_pieces().into_iter().next());
-        let (Some(script), Some(prior), Some(live)) = (script, self.prior, &self.facts.live) else { return false };
-        let stacks = self.context.ports.cloud_formation;
-        let is_readable = match &live.template {
-            Ok(tree) => tree["Resources"].get(&script).is_some(),
-            Err(_) => stacks.stack_resources(&prior.id).await.iter().flatten().any(|one| one.logical_id == script),
-        };
-        let restricts = |policy: Option<String>| policy.is_some_and(|policy| !stack_policy::allows_all(&policy));
-        is_readable
-            && (request::policy(self.inputs, Some(&prior.inputs)).is_some()
-                || stacks.stack_policy(&prior.id).await.map_or(true, restricts))
     }
 
     fn live_workers(self) -> Option<u32> {
@@ -227,6 +224,17 @@ impl RequestBuilder<'_> {
         pending::keep_images(facts.unconfirmed.as_ref(), &mut derived);
         derived
     }
+}
+
+/// Takes everything but the sizes back out of a request and its state.
+fn keep_old_template(prior: &Prior, live: &LiveStack, request: &mut StackRequest, state: &mut ClusterState) {
+    let sizes = request.parameters.iter().filter_map(|(name, value)| match value {
+        ParameterValue::Text(text) if resize::is_size(name) => Some((name.clone(), text.clone())),
+        _ => None,
+    });
+    resize::keep_all_but(sizes.collect(), &live.stack, &live.body, request);
+    let computed = std::mem::replace(&mut state.derived, prior.private_state.derived.clone());
+    state.derived.extend(computed.into_iter().filter(|(name, _)| resize::is_size(name)));
 }
 
 /// Returns the address in the URL of the coordinators.

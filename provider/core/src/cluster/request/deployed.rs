@@ -3,15 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use super::assets::{self, Upload};
 use crate::cluster::api::Prior;
-use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::parameters::NO_ECHO;
-use crate::cluster::inputs::recorded;
 use crate::failure::Failure;
+use crate::old_stacks::{resize, versions};
 use crate::ports::{ParameterValue, Ports, Stack, StackRequest, TemplateSource};
-use crate::template::additions::Additions;
-use crate::template::{self, Version};
+use crate::stack::diagnosis::call_failure::from_call;
 
 /// Returns a request that changes nothing, with the options of the update's request `main`.
 #[must_use]
@@ -26,41 +22,25 @@ pub fn unchanged(stack: &Stack, main: StackRequest) -> StackRequest {
     }
 }
 
-/// Returns all parameters of a stack with the bundled template, with some values changed.
-pub fn parameters(
-    version: Version,
-    stack: &Stack,
-    changed: BTreeMap<String, String>,
-) -> BTreeMap<String, ParameterValue> {
-    let (declared, mut values) = (version.parameters(), stack.parameters.clone());
-    version.add_left_out(&mut values);
-    values.extend(changed);
-    values.retain(|name, _| declared.contains(name.as_str()));
-    let value = |text: String| if text == NO_ECHO { ParameterValue::Previous } else { ParameterValue::Text(text) };
-    values.into_iter().map(|(name, text)| (name, value(text))).collect()
-}
-
-/// Returns a request that changes only these parameters.
+/// Returns a request that changes only these parameters of the bundled template.
 ///
 /// # Errors
-/// The template needs a bucket, and could not be uploaded.
+/// An old template, which can have their values built in, could not be read.
 pub async fn with_parameters(
     ports: Ports<'_>,
     prior: &Prior,
-    inputs: &Inputs,
     stack: &Stack,
     main: StackRequest,
     changed: BTreeMap<String, String>,
 ) -> Result<StackRequest, Failure> {
-    let mut request = unchanged(stack, main);
-    let Some(version) = template::version(prior.private_state.template_version) else { return Ok(request) };
-    request.parameters = parameters(version, stack, changed);
-    // An inline template lacks the resources that the cluster did not need, and can have values built in.
-    if stack.parameters.keys().any(|name| name.starts_with(&version.script_parameter_prefix())) {
-        let settings = recorded::settings(&prior.inputs, version.number);
-        request.template = TemplateSource::Text(version.for_request(&request.parameters, &settings));
-        assets::host_bundled(ports, inputs, &mut request, version.number, Additions::default(), false, Upload::Yes)
-            .await?;
-    }
+    let (mut request, version) = (unchanged(stack, main), prior.private_state.template_version);
+    let body = match version {
+        0 => return Ok(request),
+        _ if versions::is_old(version) => {
+            ports.cloud_formation.template(&stack.id).await.map_err(|error| from_call(&error))?
+        }
+        _ => String::new(),
+    };
+    resize::keep_all_but(changed, stack, &body, &mut request);
     Ok(request)
 }

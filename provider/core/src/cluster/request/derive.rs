@@ -9,59 +9,23 @@ use starburst_schema::fields::{
 };
 use starburst_schema::{DERIVED, Derived, DerivedParameter as Parameter, FIELDS, Field, Role, padded_list};
 
+use super::derive_context::{DeriveContext, list_or_none};
 use super::{list_objects, managed_policies, metastore_type, vpc_endpoints};
-use crate::cluster::api::{Pending, Plan, Prior};
+use crate::cluster::api::Pending;
 use crate::cluster::inputs::data_volumes::{DATA_VOLUMES, NO_SNAPSHOT};
-use crate::cluster::inputs::effective::{Inputs, default_of};
+use crate::cluster::inputs::effective::default_of;
 use crate::cluster::inputs::engine::installs_trino;
 use crate::cluster::inputs::long_lists;
-use crate::cluster::inputs::parameters::{Uploaded, canonical_network, encode, inputs_of, plain_json};
+use crate::cluster::inputs::parameters::{canonical_network, encode, inputs_of, plain_json};
 use crate::cluster::inputs::{access, catalog_permissions, catalogs, generation, passwords, web_ports};
 use crate::cluster::observe::facts::Facts;
 use crate::cluster::observe::public_address;
 use crate::cluster::plan::{self, endpoints, engine, isolation, rolls};
-use crate::cluster::request::next_generation;
 use crate::cluster::workers::owner::{self, Owner};
 use crate::cluster::workers::{batches, capacity, schedule};
 use crate::path::Path;
 use crate::stack::token;
-use crate::template::{self, Feature, launch_tags};
-
-/// The data from which derived parameters are computed.
-pub struct DeriveContext<'a> {
-    /// Checked inputs.
-    pub inputs: &'a Inputs,
-    /// The inputs of the last run.
-    pub prior: Option<&'a Inputs>,
-    /// Results of the preflight reads.
-    pub facts: &'a Facts,
-    /// The derived parameters of the last run.
-    pub stored: &'a BTreeMap<String, String>,
-    /// The planned changes.
-    pub plan: &'a Plan,
-    /// ARN of the stack, if there is one: its own endpoints count as absent.
-    pub stack_id: Option<&'a str>,
-    /// The worker count, if scaling or operators control it.
-    pub workers: Option<u32>,
-    /// URIs of uploaded files.
-    pub uploaded: &'a Uploaded,
-    /// The provider's default tags, and the cluster's own.
-    pub tags: &'a BTreeMap<String, String>,
-    /// The cluster's region.
-    pub region: &'a str,
-    /// Partition of the region, for ARNs.
-    pub partition: &'a str,
-    /// Whether the endpoint is an AWS emulator without network interfaces, volumes and prefix lists.
-    pub basic_resources: bool,
-    /// The address at which clients reach the existing stack's coordinators.
-    pub client_address: Option<String>,
-    /// The instance type of the existing metastore.
-    pub metastore_type: Option<String>,
-    /// The release of PrestoDB that the stack names. It is stored, so that a program without the input keeps it.
-    pub prestodb_release: Option<String>,
-    /// The generation of the nodes after the operation.
-    pub generation: u32,
-}
+use crate::template::{self, launch_tags};
 
 /// Parameters that are recomputed in every run. For example, the values set for a restart apply to one update only.
 const ALWAYS_RECOMPUTED: &[Parameter] = &[
@@ -80,8 +44,6 @@ const ALWAYS_RECOMPUTED: &[Parameter] = &[
 const REVISION_LENGTH: usize = 12;
 /// Name prefix of the parameters that contain schedule entries.
 const SCHEDULED: &str = "ScheduledWorkers";
-/// Placeholder for an empty list, which CloudFormation cannot represent.
-const NONE: &str = "none";
 
 /// Returns all derived parameters by name, and those parameters of computed fields that the program leaves to the
 /// plugin.
@@ -136,9 +98,9 @@ pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     }
     from.fill_in_image(&ec2::IMAGE_ID, &ec2::COORDINATOR_INSTANCE_TYPE, &mut all);
     from.fill_in_image(&ec2::WORKER_IMAGE_ID, &ec2::WORKER_INSTANCE_TYPE, &mut all);
-    if from.plan.template.supports(Feature::LongLists) {
+    if from.plan.template.is_bundled() {
         list_objects::allow_reads(
-            &long_lists::of(from.inputs, from.plan.template.next_version()),
+            &long_lists::needed(from.inputs, from.plan.template.next_version()),
             from.partition,
             &mut all,
         );
@@ -147,68 +109,17 @@ pub fn derive(from: &DeriveContext<'_>) -> BTreeMap<String, String> {
     all
 }
 
-/// Changes the items of a list parameter.
-pub fn edit_list(derived: &mut BTreeMap<String, String>, parameter: Parameter, edit: impl FnOnce(&mut Vec<String>)) {
-    if let Some(text) = derived.get_mut(parameter.name()) {
-        let mut items = text.split(',').filter(|item| *item != NONE).map(str::to_owned).collect();
-        edit(&mut items);
-        *text = list_or_none(items);
-    }
-}
-
 /// Returns the fields from which a derived parameter is computed.
 fn source_fields(name: &str) -> impl Iterator<Item = &'static Field> {
     let derived = DERIVED.iter().find(|derived| derived.name == name);
     FIELDS.iter().copied().filter(move |field| derived.is_some_and(|derived| derived.is_from(field.path)))
 }
 
-fn list_or_none(items: impl IntoIterator<Item = String>) -> String {
-    let items: Vec<String> = items.into_iter().collect();
-    if items.is_empty() { NONE.to_owned() } else { items.join(",") }
-}
-
 fn yes_no(flag: bool) -> String {
     if flag { "yes" } else { "no" }.to_owned()
 }
 
-impl<'a> DeriveContext<'a> {
-    /// Returns a context for checks and estimates: without uploads, tags or live values, which only a request needs.
-    #[must_use]
-    pub fn new(
-        prior: Option<&'a Prior>,
-        inputs: &'a Inputs,
-        plan: &'a Plan,
-        facts: &'a Facts,
-        region: &'a str,
-        partition: &'a str,
-    ) -> Self {
-        static EMPTY: BTreeMap<String, String> = BTreeMap::new();
-        static NO_UPLOADS: Uploaded = Uploaded::new();
-        Self {
-            inputs,
-            facts,
-            prior: prior.map(|prior| &prior.inputs),
-            stored: prior.map_or(&EMPTY, |prior| &prior.private_state.derived),
-            plan,
-            stack_id: prior.map(|prior| prior.id.as_str()),
-            workers: None,
-            uploaded: &NO_UPLOADS,
-            tags: &EMPTY,
-            region,
-            partition,
-            basic_resources: false,
-            client_address: None,
-            metastore_type: prior.and_then(|prior| metastore_type::current(prior, inputs)),
-            prestodb_release: engine::named_prestodb(prior, inputs, &plan.template)
-                .filter(|_| !plan.template.is_custom()),
-            generation: match (prior, &facts.stack) {
-                (Some(prior), Some(stack)) => next_generation::choose(prior, plan, stack),
-                (Some(prior), None) if !plan.template.involves_custom() => prior.generation(),
-                _ => facts.before.as_ref().map_or(0, |before| generation::of(&before.stack.parameters)),
-            },
-        }
-    }
-
+impl DeriveContext<'_> {
     /// Returns whether a parameter must be computed again.
     fn is_outdated(&self, derived: &Derived) -> bool {
         match launch_tags::role_of(derived.name) {
@@ -245,8 +156,7 @@ impl<'a> DeriveContext<'a> {
         let maximum = self.stored.get(Parameter::WorkersMaximum.name()).and_then(|text| text.parse::<u32>().ok());
         let count = rolls::nodes(Role::Worker, self.inputs);
         let deployed = self.facts.stack.as_ref().and_then(|stack| owner::written(&inputs_of(stack)));
-        let needed =
-            batches::of(self.inputs, self.plan.template.next_version(), self.workers.unwrap_or(count), false).max;
+        let needed = batches::sizes(self.inputs, self.workers.unwrap_or(count), false).max;
         let is_fixed = Owner::of(self.inputs) == Owner::Program;
         is_fixed && deployed.is_some_and(|deployed| deployed != count)
             || (is_fixed || self.workers.is_some()) && maximum.is_some_and(|maximum| maximum < needed)
@@ -260,8 +170,7 @@ impl<'a> DeriveContext<'a> {
     /// Computes a parameter for a new cluster, or after one of its fields changed. [`DERIVED`] describes each one.
     fn compute(&self, parameter: Parameter) -> Option<String> {
         let (inputs, name) = (self.inputs, parameter.name());
-        let sizes =
-            |role, nodes| rolls::batches_of(role, inputs, self.plan.template.next_version(), nodes, self.restarts());
+        let sizes = |role, nodes| rolls::batches_of(role, inputs, nodes, self.restarts());
         let workers = sizes(Role::Worker, self.workers.unwrap_or_else(|| rolls::nodes(Role::Worker, inputs)));
         let coordinators = sizes(Role::Coordinator, rolls::nodes(Role::Coordinator, inputs));
         let for_nodes = || catalogs::for_nodes(inputs, self.plan.template.next_version());
@@ -276,7 +185,7 @@ impl<'a> DeriveContext<'a> {
             Parameter::CoordinatorsMinInService => coordinators.in_service.to_string(),
             Parameter::CoordinatorsPause => {
                 let both = rolls::boot_timeout(inputs).seconds() + rolls::drain_timeout(inputs).seconds();
-                format!("PT{}S", both.min(crate::cluster::node_times::LONGEST_PAUSE.seconds()))
+                format!("PT{}S", both.min(crate::cluster::api::node_times::LONGEST_PAUSE.seconds()))
             }
             Parameter::NodeGeneration => self.generation.to_string(),
             Parameter::ActiveSlots => generation::slots(self.generation).to_owned(),
@@ -377,12 +286,12 @@ impl<'a> DeriveContext<'a> {
         let associated = self.facts.stack.as_ref().filter(|stack| public_address::exists(stack));
         let kept = row.zip(associated).and_then(|(row, stack)| row.value_in(&stack.parameters));
         // During an update, the old generation still has the client address.
-        let first = generation::slots(generation::of(self.stored));
+        let first = generation::slots(generation::number(self.stored));
         kept.or(self.facts.public_interface.as_deref()).unwrap_or(first).to_owned()
     }
 
     fn passwords_revision(&self) -> String {
-        if !self.plan.template.supports(Feature::HiddenPasswords) || passwords::all(self.inputs).is_empty() {
+        if self.plan.template.is_custom() || passwords::all(self.inputs).is_empty() {
             return String::new();
         }
         let changed = passwords::PASSWORD_PARAMETERS.iter().any(|(field, _)| self.changes_passwords(field));
@@ -397,14 +306,13 @@ impl<'a> DeriveContext<'a> {
 
     /// Closed ports open only when a secret or the login changes: an imported stack has secrets that no input shows.
     fn web_ports(&self, name: &str) -> String {
-        let version = self.plan.template.next_version();
-        let has_login = web_ports::has_login(self.inputs, version);
+        let has_login = access::has_rules(self.inputs);
         let may_open = self.plan.changes_any(&[&alluxio::SECRET_PROPERTIES, &alluxio::SECRET_PROPERTIES_SECRET_ARN])
             || self.changes_passwords(&alluxio::PROPERTIES)
             || (self.plan.changes_any(&access::LOGINS) || self.plan.changes_any(&access::CONTROLS)) && !has_login
             || self.plan.changes_any(&[&alluxio::EXTERNAL_ACCESS_CIDRS]) && has_login;
         let stays_closed = self.stored.get(name).is_some_and(|ports| ports == "closed") && !may_open;
-        let is_behind_login = web_ports::are_behind_login(self.inputs, version);
+        let is_behind_login = web_ports::are_behind_login(self.inputs);
         if stays_closed || is_behind_login || web_ports::exposed_secret_input(self.inputs).is_some() {
             "closed"
         } else {
@@ -457,7 +365,7 @@ impl<'a> DeriveContext<'a> {
         let mut arns = std::collections::BTreeSet::new();
         if source_fields(name).any(|field| field.path == fields::CATALOGS.path) {
             arns.extend(catalogs::secrets(self.inputs));
-            if self.plan.template.supports(Feature::CatalogPermissions) {
+            if self.plan.template.is_bundled() {
                 arns.extend(catalog_permissions::roles(self.inputs));
             }
         }

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::{Value as Json, json};
 use starburst_schema::{DERIVED, Effect};
 
-use super::derive::{DeriveContext, derive};
+use super::derive::derive;
+use super::derive_context::DeriveContext;
 use crate::cluster::api::{Change, Plan};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::parameters::Uploaded;

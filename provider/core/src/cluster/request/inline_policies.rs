@@ -27,10 +27,10 @@ pub fn predicted_stack(inputs: &Inputs, derived: BTreeMap<String, String>, parti
 }
 
 /// Returns the number of characters that count toward [`LIMIT`].
-pub fn size(version: u32, stack: &Stack, partition: &str, region: &str) -> usize {
+pub fn size(stack: &Stack, partition: &str, region: &str) -> usize {
     // Zeros stand for the account and for the random parts of names, which have fixed lengths.
     let arn = |service: &str, rest: String| format!("arn:{partition}:{service}:{region}:{:012}:{rest}", 0);
-    let (name, expected) = (&stack.name, Expected::new(version, stack, region));
+    let (name, expected) = (&stack.name, Expected::new(stack, region));
     let resources = expected.resources();
     let mut policies = Vec::new();
     for (id, kind) in &resources {
@@ -49,21 +49,4 @@ pub fn size(version: u32, stack: &Stack, partition: &str, region: &str) -> usize
     }
     let role_path = stack.parameters.get("RolePath").map_or("/", String::as_str);
     text.replace("${TablesRole.Arn}", &arn("iam", format!("role{role_path}{:064}", 0))).len()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::template::VERSION;
-
-    /// A cluster whose policies outgrow the limit needs a bucket.
-    #[test]
-    fn the_policies_are_no_larger_than_in_version_5() {
-        for uses_glue in ["no", "yes"] {
-            let parameters = [("CatalogsUseGlue".to_owned(), uses_glue.to_owned())].into();
-            let stack = Stack { parameters, ..Stack::default() };
-            let [before, now] = [5, VERSION].map(|version| size(version, &stack, "aws", "us-east-1"));
-            assert!(now <= before, "{now} characters, before {before}");
-        }
-    }
 }

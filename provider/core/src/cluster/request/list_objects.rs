@@ -21,7 +21,7 @@ pub fn allow_reads(lists: &[LongList], partition: &str, derived: &mut BTreeMap<S
     ] {
         let is_own =
             |arn: &str| arn.contains("/starburst/") && names.iter().any(|name| arn.ends_with(&format!("/{name}-*")));
-        super::derive::edit_list(derived, parameter, |arns| {
+        super::derive_context::edit_list(derived, parameter, |arns| {
             arns.retain(|arn| !is_own(arn));
             arns.extend(patterns.iter().filter(|arn| is_own(arn)).cloned());
         });

@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 use starburst_schema::fields::{ec2, hive_metastore, s3};
 use starburst_schema::{DerivedParameter, MAX_PARAMETER_BYTES, Role};
 
-use super::derive::{DeriveContext, edit_list};
+use super::derive_context::{DeriveContext, edit_list};
 use super::inline_policies;
 use crate::cluster::Inputs;
 use crate::cluster::inputs::{access, catalog_permissions, catalogs};
@@ -49,7 +49,7 @@ pub fn derive(from: &DeriveContext<'_>, derived: &mut BTreeMap<String, String>) 
         return;
     }
     let before = decode(stored, from.prior.map(entries).unwrap_or_default());
-    let writer = Writer::new(from.inputs, from.plan.template.next_version(), from.region);
+    let writer = Writer::new(from.inputs, from.region);
     let layout = |before| encode(&assign(&wanted, &before, &writer));
     let kept = Some(layout(before)).filter(|layout| layout.len() <= MAX_PARAMETER_BYTES);
     derived.insert(LAYOUT.to_owned(), kept.unwrap_or_else(|| layout(BTreeMap::new())));
@@ -71,21 +71,18 @@ fn fits_inline(from: &DeriveContext<'_>, derived: &BTreeMap<String, String>) -> 
         Some(longest) if longest > MAX_PARAMETER_BYTES => false,
         // Nothing is listed.
         Some(longest) if longest <= "none".len() => true,
-        _ => {
-            inline_policies::size(from.plan.template.next_version(), &stack, from.partition, from.region)
-                <= inline_policies::LIMIT
-        }
+        _ => inline_policies::size(&stack, from.partition, from.region) <= inline_policies::LIMIT,
     }
 }
 
 /// Returns the policies of a layout.
-pub fn documents(inputs: &Inputs, derived: &BTreeMap<String, String>, version: u32, region: &str) -> Policies {
+pub fn documents(inputs: &Inputs, derived: &BTreeMap<String, String>, region: &str) -> Policies {
     let Some(layout) = derived.get(LAYOUT).filter(|layout| !layout.is_empty()) else { return Policies::new() };
     let mut grouped: BTreeMap<_, BTreeMap<Statement, Vec<String>>> = BTreeMap::new();
     for ((role, statement, resource), number) in decode(layout, entries(inputs)) {
         grouped.entry((role, number)).or_default().entry(statement).or_default().push(resource);
     }
-    let (mut policies, writer) = (Policies::new(), Writer::new(inputs, version, region));
+    let (mut policies, writer) = (Policies::new(), Writer::new(inputs, region));
     for ((role, number), statements) in grouped {
         let statements = statements.iter().map(|(statement, resources)| writer.json(*statement, resources));
         policies.entry(role).or_default().insert(number, document(&statements.collect()));
@@ -158,15 +155,12 @@ fn glue_resources(inputs: &Inputs) -> Vec<String> {
 
 /// Writes the statements of one cluster.
 struct Writer {
-    /// The stack's version of the template, which has the actions.
-    template: &'static Json,
     glue_regions: Vec<String>,
 }
 
 impl Writer {
-    fn new(inputs: &Inputs, version: u32, region: &str) -> Self {
+    fn new(inputs: &Inputs, region: &str) -> Self {
         Self {
-            template: template::version(version).and_then(|version| version.tree()).unwrap_or(template::tree()),
             glue_regions: [region.to_owned()]
                 .into_iter()
                 .chain(catalog_permissions::glue_regions(inputs, region))
@@ -194,7 +188,7 @@ impl Writer {
     /// Returns the actions of the template's statement that has this condition.
     fn inline_actions(&self, policy: &str, condition: &str) -> Vec<Json> {
         let statements =
-            self.template.pointer(&format!("/Resources/{policy}/PolicyDocument/Statement")).and_then(Json::as_array);
+            template::tree().pointer(&format!("/Resources/{policy}/PolicyDocument/Statement")).and_then(Json::as_array);
         let found = statements.into_iter().flatten().find(|statement| statement["Fn::If"][0] == condition);
         found.and_then(|statement| statement["Fn::If"][1]["Action"].as_array().cloned()).unwrap_or_default()
     }

@@ -4,6 +4,7 @@ pub(super) mod assets;
 pub(super) mod builder;
 pub(super) mod deployed;
 pub(super) mod derive;
+pub(crate) mod derive_context;
 #[cfg(test)]
 mod derive_tests;
 pub(super) mod inline_policies;
@@ -19,7 +20,6 @@ pub(super) mod vpc_endpoints;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use starburst_schema::codes::input::TEMPLATE_TOO_LARGE;
 use starburst_schema::fields::{self, stack as stack_fields};
 
 use crate::cluster::api::state::ClusterState;
@@ -28,12 +28,10 @@ use crate::cluster::custom_template::Mapped;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::ownership::{CLUSTER_TAG, OWNER_TAG, owner_tag};
 use crate::cluster::inputs::parameters::{self, Uploaded};
-use crate::cluster::inputs::{long_lists, passwords, recorded};
-use crate::failure::{Failure, Message, Violation};
+use crate::cluster::inputs::{long_lists, passwords};
 use crate::path::Path;
 use crate::ports::{OnFailure, ParameterValue, RollbackTrigger, StackRequest, TemplateSource};
 use crate::template;
-use crate::template::Feature;
 use crate::value::Value;
 
 /// The data needed to build a request.
@@ -58,7 +56,7 @@ pub struct RequestData<'a> {
     pub custom_template: Option<(&'a Mapped<'a>, TemplateSource)>,
 }
 
-/// Returns the request.
+/// Returns the request. The builder adds the text of the bundled template, which depends on the parameters.
 #[must_use]
 pub fn build(data: &RequestData<'_>) -> StackRequest {
     let inputs = data.inputs;
@@ -66,10 +64,7 @@ pub fn build(data: &RequestData<'_>) -> StackRequest {
         Some((mapped, source)) => {
             (source.clone(), mapped.parameters(), inputs.texts(&stack_fields::TEMPLATE_CAPABILITIES))
         }
-        None => {
-            let (template, parameters) = bundled(data);
-            (template, parameters, template::capabilities())
-        }
+        None => (TemplateSource::Previous, bundled(data), template::capabilities()),
     };
     StackRequest {
         template,
@@ -94,26 +89,6 @@ pub fn build(data: &RequestData<'_>) -> StackRequest {
     }
 }
 
-/// Rejects an inline template that has too many bytes or parameters. Only a cluster with nearly every feature enabled
-/// and no usable bucket hits this.
-///
-/// # Errors
-/// The template is too large.
-pub fn refuse_too_large(source: &TemplateSource) -> Result<(), Failure> {
-    let (bytes, parameters) = match source {
-        TemplateSource::Body(body) => (body.len(), 0),
-        TemplateSource::Text(text) => (text.body.len(), text.parameter_count),
-        _ => return Ok(()),
-    };
-    // The node program takes parameters only in a request. In a bucket it is part of the text.
-    let quotas = [(bytes, template::MAX_BODY_BYTES, "bytes"), (parameters, template::MAX_PARAMETERS, "parameters")];
-    let Some((size, limit, unit)) = quotas.into_iter().find(|(size, limit, _)| size > limit) else { return Ok(()) };
-    let message = Message::new(format!("the template of this cluster has {size} {unit}, but a request allows {limit}"));
-    let instead = Message::new("set it to a writable bucket");
-    let path = Path::from(&stack_fields::ASSET_BUCKET);
-    Err(Failure::invalid(vec![Violation::error(&TEMPLATE_TOO_LARGE, path, message, instead)]))
-}
-
 /// A policy that allows every update. CloudFormation keeps a policy until another one takes its place.
 pub const ALLOW_ALL: &str = r#"{"Statement":[{"Effect":"Allow","Action":"Update:*","Principal":"*","Resource":"*"}]}"#;
 
@@ -124,13 +99,13 @@ pub fn policy(inputs: &Inputs, prior: Option<&Inputs>) -> Option<String> {
     of(inputs).or_else(|| prior.and_then(of).map(|_| ALLOW_ALL.to_owned()))
 }
 
-/// Returns the stack's version of the bundled template and the parameters that it declares.
-fn bundled(data: &RequestData<'_>) -> (TemplateSource, BTreeMap<String, ParameterValue>) {
+/// Returns the parameters of the bundled template.
+fn bundled(data: &RequestData<'_>) -> BTreeMap<String, ParameterValue> {
     let mut open = passwords::with_placeholders(data.inputs, data.state.template_version);
-    // An empty list removes only groups that the plan knew of, and only if the template works without any.
+    // An empty list removes only groups that the plan knew of.
     let groups = &fields::network::SECURITY_GROUP_IDS;
     let had_groups = data.prior.is_some_and(|prior| !prior.texts(groups).is_empty());
-    if open.is_empty_list(groups) && !(had_groups && Feature::OptionalGroups.is_in(data.state.template_version)) {
+    if open.is_empty_list(groups) && !had_groups {
         open.to_mut().set(groups, Value::Null);
     }
     let mut all = parameters::from_inputs(&open, data.prior, data.uploaded);
@@ -140,32 +115,26 @@ fn bundled(data: &RequestData<'_>) -> (TemplateSource, BTreeMap<String, Paramete
     let has_passwords = data.before.get(passwords::REVISION).is_some_and(|revision| !revision.is_empty());
     let deployed = data.prior.filter(|prior| has_passwords && !prior.uses_custom_template());
     all.extend(passwords::parameters(data.inputs, deployed));
-    for list in long_lists::of(data.inputs, data.state.template_version) {
+    for list in long_lists::needed(data.inputs, data.state.template_version) {
         all.insert(list.parameter.to_owned(), ParameterValue::Text(list.uri));
     }
     for (name, text) in &data.state.derived {
         all.insert(name.clone(), ParameterValue::Text(text.clone()));
     }
-    if let Some(version) = template::version(data.state.template_version) {
-        let declared = version.parameters();
-        all.retain(|name, _| declared.contains(name.as_str()));
-        // Sending a value lets the size-limited template omit its default. Without the release, a cluster that has none
-        // would get that of manual launches.
-        let release = fields::presto::VERSION.parameter.map(|parameter| parameter.name);
-        for name in version.empty_by_default().chain(release.filter(|_| version.number >= template::GUARDED)) {
-            all.entry(name.to_owned()).or_insert_with(|| ParameterValue::Text(String::new()));
+    if data.state.template_version == template::VERSION {
+        all.retain(|name, _| template::tree()["Parameters"].get(name).is_some());
+        // A cluster without a release would get that of manual launches.
+        if let Some(release) = fields::presto::VERSION.parameter {
+            all.entry(release.name.to_owned()).or_insert_with(|| ParameterValue::Text(String::new()));
         }
-        return (
-            TemplateSource::Text(version.for_request(&all, &recorded::settings(data.inputs, version.number))),
-            all,
-        );
+        return all;
     }
     // A template from a newer plugin stays, and so do the parameters that this one does not know.
     all.retain(|name, _| data.on_stack.contains(name));
     for name in &data.on_stack {
         all.entry(name.clone()).or_insert(ParameterValue::Previous);
     }
-    (TemplateSource::Previous, all)
+    all
 }
 
 /// Returns the stack's tags: the provider's defaults, the cluster's own, and the plugin's two identifying tags.
@@ -196,18 +165,4 @@ fn triggers(inputs: &Inputs) -> Vec<RollbackTrigger> {
         .iter()
         .filter_map(|trigger| Some(RollbackTrigger { arn: of(trigger, "arn")?, kind: of(trigger, "type")? }))
         .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::ports::RequestText;
-
-    #[test]
-    fn a_request_is_too_large_by_its_bytes_or_by_its_parameters() {
-        for (bytes, parameter_count, fits) in [(51_200, 200, true), (51_201, 200, false), (51_200, 201, false)] {
-            let text = RequestText { body: "x".repeat(bytes), parameter_count, ..RequestText::default() };
-            assert_eq!(refuse_too_large(&TemplateSource::Text(text)).is_ok(), fits, "{bytes}, {parameter_count}");
-        }
-    }
 }

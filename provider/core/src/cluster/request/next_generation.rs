@@ -12,7 +12,7 @@ use crate::ports::{ParameterValue, Stack, StackRequest};
 /// Returns the stack's generation or the next. Any other would need the slots of the coordinators that are serving.
 #[must_use]
 pub fn choose(prior: &Prior, plan: &Plan, stack: &Stack) -> u32 {
-    let live = generation::of(&stack.parameters);
+    let live = generation::number(&stack.parameters);
     live + u32::from(plan.is_blue_green() && live <= prior.generation())
 }
 
@@ -28,7 +28,7 @@ pub fn refuse_unknown(prior: &Prior, plan: &Plan, stack: &Stack, request: &Stack
             (ParameterValue::Text(text), Some(live)) => text == live || live == NO_ECHO,
             _ => true,
         });
-    let (live, known) = (generation::of(&stack.parameters), prior.generation());
+    let (live, known) = (generation::number(&stack.parameters), prior.generation());
     if live == known || is_repeated || live < known && plan.is_blue_green() {
         return Ok(());
     }

@@ -19,7 +19,7 @@ use crate::cluster::workers::owner::Owner;
 use crate::failure::Message;
 use crate::ports::{ParameterValue, StackRequest};
 use crate::stack::token;
-use crate::template::{self, Feature, WORKERS};
+use crate::template::{self, WORKERS};
 
 /// Starts the options revision of that update. A change of update policies alone would not count as one.
 const MARK: &str = "rollback-";
@@ -44,7 +44,7 @@ impl Rollback {
     #[must_use]
     pub fn of(prior: &Prior, inputs: &Inputs, plan: &Plan, live: &LiveStack, request: &StackRequest) -> Self {
         let mut rollback = Self::default();
-        let is_known = plan.template.versions().is_some_and(|(version, _)| template::version(version).is_some());
+        let is_known = plan.template.versions().is_some_and(|(version, _)| version <= template::VERSION);
         if !is_known || !live.status().is_ready() || inputs.is(&stack::ON_FAILURE, "keep") || plan.is_blue_green() {
             return rollback;
         }
@@ -58,12 +58,6 @@ impl Rollback {
                 Some(kept) if kept < roll.floor => {
                     format!("a rollback restores the old size first, so it keeps only {kept} {nodes} in service")
                 }
-                _ if roll.role == Role::Worker && !plan.template.supports(Feature::TerminatesNewest) => format!(
-                    "before template version {}, a rollback can terminate healthy workers and keep those that failed, so \
-                     fewer than {} may serve",
-                    Feature::TerminatesNewest.since(),
-                    roll.floor
-                ),
                 _ => continue,
             };
             rollback.notes.add(NoteTopic::Rollback, [Message::new(warning)]);

@@ -10,7 +10,7 @@ use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::passwords;
 use crate::path::Path;
 use crate::ports::{ParameterValue, Stack, StackRequest};
-use crate::template::Feature;
+use crate::template::VERSION;
 use crate::value::Value;
 
 /// Returns the derived parameters that count changes to secret inputs, each with the secret parameters that it tracks.
@@ -58,7 +58,7 @@ pub fn note_counters(state: &mut ClusterState, stack: &Stack) {
 /// Returns the inputs without their secrets, so that a request sends them instead of keeping what the stack has.
 #[must_use]
 pub fn without_secrets(inputs: &Inputs) -> Inputs {
-    let mut rest = passwords::with_placeholders(inputs, Feature::HiddenPasswords.since()).into_owned();
+    let mut rest = passwords::with_placeholders(inputs, VERSION).into_owned();
     for field in FIELDS.iter().filter(|field| field.is_secret()) {
         rest.put(&Path::from(*field), Value::Null);
     }

@@ -2,7 +2,7 @@
 
 use starburst_schema::fields::network;
 
-use super::derive::DeriveContext;
+use super::derive_context::DeriveContext;
 use crate::cluster::observe::shared_endpoints::{self, STACK_TAG};
 use crate::cluster::plan::alarms;
 use crate::cluster::plan::endpoints::{PARAMETER, UNKNOWN, created_services, is_called};

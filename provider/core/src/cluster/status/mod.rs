@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{join_all, try_join_all};
 use serde::Serialize;
-use starburst_schema::DerivedParameter;
 use starburst_schema::codes::observe::GONE;
 use starburst_schema::fields::{alluxio, ec2, presto};
 use starburst_schema::node_groups::{NODE_GROUPS, WORKERS};
@@ -24,19 +23,20 @@ use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::{installs_prestodb, installs_trino, selected};
 use crate::cluster::inputs::parameters::inputs_of;
+pub use crate::cluster::live::outputs::stack_output;
+use crate::cluster::live::stack_groups;
 use crate::cluster::observe::coordinators::{catalog_names, split_problems};
 use crate::cluster::observe::list_objects;
 use crate::cluster::observe::read::{all_stacks, describe};
-pub use crate::cluster::outputs::stack_output;
-use crate::cluster::plan::template_bugs::wrong_answers;
-use crate::cluster::stack_groups;
 use crate::failure::{Failure, FailureKind, Message};
+use crate::old_stacks::features::Feature;
+use crate::old_stacks::{bugs, versions};
 use crate::ports::{Ports, Price, Product, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
 use crate::stack::status::StackStatus;
 use crate::template::{
-    ACCESS_TAG, CATALOGS_TAG, DEGRADED_STATUS, EXPIRY_TAG, Engine, NEWEST, PRELOAD_TAG, VERSION, WORKER_MAXIMUM,
-    prestodb, releases,
+    ACCESS_TAG, CATALOGS_TAG, DEGRADED_STATUS, EXPIRY_TAG, Engine, PRELOAD_TAG, VERSION, WORKER_MAXIMUM, prestodb,
+    releases,
 };
 use crate::time::Timestamp;
 
@@ -120,7 +120,7 @@ pub async fn list(ports: Ports<'_>) -> Result<Vec<Summary>, Failure> {
 ///
 /// # Errors
 /// An AWS call failed.
-pub async fn of(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
+pub async fn read(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
     let nodes = read_nodes(ports, stack).await?;
     nodes.instances.as_ref().map_err(from_call)?;
     Ok(Status {
@@ -135,28 +135,19 @@ pub async fn of(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
 }
 
 async fn template_bugs(ports: Ports<'_>, stack: &Stack) -> Vec<&'static str> {
-    if !is_bundled(stack) || is_guarded(stack) {
+    if !is_bundled(stack) || bugs::has_guards(stack) {
         return Vec::new();
     }
     let resolved = list_objects::resolve(ports, stack, VERSION).await;
     let inputs = inputs_of(resolved.as_ref().map_or(stack, |(resolved, _)| resolved));
     let mode = CacheMode::parse(inputs.written(&alluxio::MODE)).unwrap_or(CacheMode::Cluster);
-    wrong_answers(&inputs, engine_of(stack), Some(mode))
-}
-
-/// Returns whether the template has version [`crate::template::GUARDED`] or later, by a parameter that came with it.
-fn is_guarded(stack: &Stack) -> bool {
-    stack.parameters.contains_key(DerivedParameter::Drain.name())
+    bugs::wrong_answers(&inputs, engine_of(stack), Some(mode))
 }
 
 fn engine_of(stack: &Stack) -> Option<Engine> {
-    let mut stack = stack.clone();
-    if is_guarded(&stack) {
-        NEWEST.add_left_out(&mut stack.parameters);
-    }
-    let inputs = inputs_of(&stack);
+    let inputs = inputs_of(stack);
     if installs_trino(&inputs) {
-        is_bundled(&stack).then(|| Engine::trino(inputs.count(&presto::VERSION).unwrap_or(releases::DEFAULT)))
+        is_bundled(stack).then(|| Engine::trino(inputs.count(&presto::VERSION).unwrap_or(releases::DEFAULT)))
     } else if installs_prestodb(&inputs) && !inputs.is_written(&presto::RELEASE) {
         Engine::of_package(&prestodb::file(prestodb::DEFAULT))
     } else {
@@ -191,7 +182,9 @@ async fn cost_per_hour(ports: Ports<'_>, stack: &Stack, nodes: &Nodes) -> Option
     let workers = nodes.groups.get(WORKERS.logical_id).filter(|_| is_bundled(stack))?;
     // Without the parameters that have their default, public addresses would not be counted.
     let mut stack = stack.clone();
-    NEWEST.add_left_out(&mut stack.parameters);
+    if !bugs::has_guards(&stack) {
+        versions::add_omitted(Feature::Guards.since() - 1, &mut stack.parameters);
+    }
     let running = u32::try_from(workers.instances.len()).ok()?;
     cost::per_hour(ports, &inputs_of(&stack), &stack, running, &nodes.other_generation).await
 }

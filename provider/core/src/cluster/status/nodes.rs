@@ -6,7 +6,7 @@ use futures_util::future::join;
 use serde::Serialize;
 use starburst_schema::NODE_GROUPS;
 
-use crate::cluster::stack_groups;
+use crate::cluster::live::stack_groups;
 use crate::ports::{CallErrorKind, CallResult, Group, GroupInstance, Instance, Ports, Stack};
 use crate::template::STATUS_TAG;
 use crate::time::Timestamp;

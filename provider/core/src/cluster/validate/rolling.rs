@@ -7,7 +7,7 @@ use starburst_schema::fields::ec2;
 use starburst_schema::format::{BatchSize, parse_batch_size};
 
 use super::{Rule, View, Violations};
-use crate::cluster::node_times::{DECOMMISSION, GRACE_PERIODS, LONGEST_PAUSE, LONGEST_WARM_UP, TYPICAL_BOOT};
+use crate::cluster::api::node_times::{DECOMMISSION, GRACE_PERIODS, LONGEST_PAUSE, LONGEST_WARM_UP, TYPICAL_BOOT};
 use crate::failure::Message;
 use crate::template;
 use crate::time::Millis;

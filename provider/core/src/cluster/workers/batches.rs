@@ -5,7 +5,6 @@ use starburst_schema::format::{BatchSize, parse_batch_size};
 
 use super::owner::Owner;
 use crate::cluster::inputs::effective::Inputs;
-use crate::template::Feature;
 
 /// CloudFormation's maximum batch size. Source: UpdatePolicy attribute, MaxBatchSize.
 const LARGEST_BATCH: u32 = 100;
@@ -21,10 +20,10 @@ pub struct Batches {
     pub batch: u32,
 }
 
-/// Returns the settings for `nodes` workers in a template version. A restart replaces as many as possible at once.
+/// Returns the settings for `nodes` workers. A restart replaces as many as possible at once.
 #[must_use]
-pub fn of(inputs: &Inputs, version: u32, nodes: u32, restarts: bool) -> Batches {
-    let batch = batch_size(inputs, version, nodes);
+pub fn sizes(inputs: &Inputs, nodes: u32, restarts: bool) -> Batches {
+    let batch = batch_size(inputs, nodes);
     // An auto scaling maximum also applies during rolling updates. At that size, a batch terminates before its
     // replacement boots.
     let max = Owner::of(inputs).range().map_or(nodes.saturating_add(batch), |range| range.most.max(nodes));
@@ -36,22 +35,22 @@ pub fn of(inputs: &Inputs, version: u32, nodes: u32, restarts: bool) -> Batches 
 }
 
 /// Returns the number of workers replaced at once, at least 1.
-fn batch_size(inputs: &Inputs, version: u32, nodes: u32) -> u32 {
+fn batch_size(inputs: &Inputs, nodes: u32) -> u32 {
     let written = inputs.value(&ec2::ROLLING_UPDATE_MAX_BATCH_SIZE);
     let size = match written.as_text().and_then(parse_batch_size) {
         Some(BatchSize::Nodes(size)) => size,
         Some(BatchSize::Percent(share)) => nodes.saturating_mul(share) / 100,
-        None => default_batch_size(inputs, version, nodes),
+        None => default_batch_size(inputs, nodes),
     };
     size.clamp(1, nodes.clamp(1, LARGEST_BATCH))
 }
 
 /// Returns a quarter of the workers, or a tenth if the cluster would have to do without them.
-fn default_batch_size(inputs: &Inputs, version: u32, nodes: u32) -> u32 {
+fn default_batch_size(inputs: &Inputs, nodes: u32) -> u32 {
     let quarter = nodes.div_ceil(4).min(LARGEST_BATCH);
     let has_room = Owner::of(inputs).range().is_none_or(|range| nodes.saturating_add(quarter) <= range.most);
     let boots_first = has_room && worker_floor(inputs, nodes) == nodes;
-    if boots_first && Feature::FourBatches.is_in(version) { quarter } else { nodes / 10 }
+    if boots_first { quarter } else { nodes / 10 }
 }
 
 /// Returns the number of workers kept in service during a rolling update. Defaults to all of them.

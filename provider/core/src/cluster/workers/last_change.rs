@@ -3,7 +3,7 @@
 
 use starburst_schema::fields::ec2;
 
-use crate::cluster::stack_groups;
+use crate::cluster::live::stack_groups;
 use crate::ports::{Group, Ports};
 
 /// Logical IDs of the scaling alarms, each with the reason shown to the user.

@@ -7,7 +7,7 @@ use super::owner::{self, Owner};
 use super::{batches, schedule};
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::stack_groups;
+use crate::cluster::live::stack_groups;
 use crate::failure::Failure;
 use crate::ports::{Group, ParameterValue, Ports, Sizes, Stack, StackRequest};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -35,8 +35,6 @@ pub struct Scaled {
     busy: bool,
     /// Whether the update replaces the group with that of a new generation.
     pub is_replaced: bool,
-    /// The template version after the update.
-    version: u32,
 }
 
 impl Scaled {
@@ -103,7 +101,6 @@ impl Scaled {
             replaces_nodes: plan.replaces_workers() || plan.repair_rolls.iter().any(|roll| roll.role == Role::Worker),
             busy,
             is_replaced: plan.is_blue_green(),
-            version: plan.template.next_version(),
         }))
     }
 
@@ -150,7 +147,7 @@ impl Scaled {
             Sizes { desired: now.desired, ..now.around(workers) }
         };
         if self.replaces_nodes && self.has_external_maximum && !self.is_replaced {
-            widened.max = widened.max.max(batches::of(inputs, self.version, workers, false).max);
+            widened.max = widened.max.max(batches::sizes(inputs, workers, false).max);
         }
         (!self.busy && widened != now).then_some(widened)
     }

@@ -5,8 +5,9 @@ use super::live::Scaled;
 use super::owner;
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
+use crate::old_stacks::features::Feature;
 use crate::stack::EarlyScaleIn;
-use crate::template::{COORDINATORS, Feature, WORKERS};
+use crate::template::{COORDINATORS, WORKERS};
 
 /// Returns how the worker group is scaled in ahead of the rollback, if this update needs that.
 #[must_use]

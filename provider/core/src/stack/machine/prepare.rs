@@ -13,6 +13,7 @@ use crate::stack::diagnosis::call_failure::{from_call_while, is_status_conflict}
 use crate::stack::diagnosis::failures;
 use crate::stack::events::Feed;
 use crate::stack::operation::{Operation, Outcome};
+use crate::stack::status::Class;
 use crate::stack::token::{self, Call};
 use crate::time::{Millis, Timestamp};
 
@@ -219,12 +220,22 @@ impl Machine {
     fn end_without(&mut self, end: End) {
         match end {
             End::NothingToDo if self.previews() => self.previewed(Prepared::Created(Box::default())),
+            End::NothingToDo if self.status().class() == Class::Paused => self.retry_failed_resources(),
             End::NothingToDo => {
                 self.unchanged = true;
                 self.settle();
             }
             End::Failed(failure) => self.fail(failure, false),
         }
+    }
+
+    /// A change set can be empty although resources have failed. UpdateStack tries them again.
+    fn retry_failed_resources(&mut self) {
+        let Some((request, stack)) = self.operation.request.clone().zip(self.stack.as_ref()) else {
+            return self.fail(failures::no_request(), false);
+        };
+        let request = StackRequest { template: TemplateSource::Previous, token: self.token.clone(), ..request };
+        self.phase = Phase::Mutate(Step::Update(stack.id.clone(), Box::new(request)));
     }
 
     /// Handles an ExecuteChangeSet error by rereading the stack, whose events show whether it ran anyway. A missing or
@@ -344,7 +355,8 @@ impl Machine {
             self.phase = Phase::Prepare(preparing);
             return self.call_at(now + Millis((500 << self.attempts).min(30_000)));
         }
-        if is_status_conflict(error) {
+        let starts_operation = preparing.stage == Stage::Create && !self.previews() && !error.kind.is_transient();
+        if starts_operation || is_status_conflict(error) {
             let step = preparing.step(&self.operation.name);
             return self.refused(now, &step, error);
         }

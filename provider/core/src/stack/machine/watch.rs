@@ -160,7 +160,8 @@ impl Machine {
     }
 
     fn report_events(&mut self, now: Timestamp, new: &[StackEvent]) {
-        for event in new {
+        // A stack is in review only until its first change set is executed.
+        for event in new.iter().filter(|event| event.status != "REVIEW_IN_PROGRESS") {
             let with_reason = !events::is_routine(&event.reason) && !self.is_covered_by_node_lines(event);
             let text = events::line(event, with_reason, &self.feed, self.expected());
             let kept = event.is_of_stack() || event.status.ends_with("_FAILED") || with_reason;

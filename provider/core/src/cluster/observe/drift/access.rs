@@ -9,8 +9,8 @@ use super::DriftReport;
 use super::fields::{Difference, Subject};
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::Message;
+use crate::old_stacks::features::Feature;
 use crate::ports::{AccessGroup, CallErrorKind, IngressRule, Ports, Stack};
-use crate::template::Feature;
 use crate::template::expected::{Expected, text};
 use crate::value::Value;
 

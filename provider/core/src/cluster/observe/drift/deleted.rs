@@ -73,7 +73,7 @@ pub async fn find_uploads(ports: Ports<'_>, state: &ClusterState, report: &mut D
 /// Returns the deleted resources whose successors would be empty or different, with their physical IDs.
 pub fn lost(stack: &Stack, expected: &Expected<'_>, differences: &[Difference]) -> BTreeMap<String, String> {
     // The next blue/green update starts a new journal on the volumes that the current generation does not use.
-    let is_blue = generation::of(&stack.parameters).is_multiple_of(2);
+    let is_blue = generation::number(&stack.parameters).is_multiple_of(2);
     let unused_journals = if is_blue { "GreenJournal" } else { "Journal" };
     let is_unique = |id: &str| match expected.kind(id).as_str() {
         "AWS::EC2::Volume" => !id.starts_with(unused_journals),

@@ -8,7 +8,7 @@ use futures_util::future::{Either, select};
 use super::DriftReport;
 use super::access::LIST;
 use super::fields::Difference;
-use crate::cluster::interruption::interrupted;
+use crate::cluster::live::interruption::interrupted;
 use crate::failure::{Failure, Message};
 use crate::ports::{CallError, DriftDetection, Ports, Progress, ResourceDrift, Stack, StackResource};
 use crate::stack::diagnosis::call_failure::from_call;

@@ -10,7 +10,7 @@ use crate::cluster::api::state::ClusterState;
 use crate::cluster::custom_template::SCALING;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::ownership::is_plugin_tag;
-use crate::cluster::stack_groups::named;
+use crate::cluster::live::stack_groups::named;
 use crate::cluster::workers::drift::allowed;
 use crate::cluster::workers::owner::Owner;
 use crate::failure::{Failure, Message};

@@ -32,9 +32,10 @@ use self::report::DriftReport;
 use crate::cluster::api::state::ClusterState;
 use crate::cluster::custom_template;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::outputs::stack_output;
-use crate::cluster::stack_groups;
+use crate::cluster::live::outputs::stack_output;
+use crate::cluster::live::stack_groups;
 use crate::failure::{Failure, Message};
+use crate::old_stacks::versions;
 use crate::path::Path;
 use crate::ports::{CallErrorKind, Group, Ports, Stack};
 use crate::stack::diagnosis::call_failure::from_call;
@@ -95,8 +96,7 @@ pub async fn detect(
     }
     let region = ports.identity.region();
     let Some(expected) = expected(ports, stack, state.template_version, inputs, &region).await? else {
-        let unread = Message::new("drift: groups were not compared: the stack's template could not be read");
-        return Ok(Vec::from_iter(inputs.uses_custom_template().then_some(unread)));
+        return Ok(vec![Message::new("drift: groups were not compared: the stack's template could not be read")]);
     };
     let mut report = DriftReport { is_custom: expected.is_custom(), ..DriftReport::default() };
     let is_emulated =
@@ -118,7 +118,7 @@ pub async fn detect(
         access::compare(ports, stack, &expected, state.template_version, &mut report).await;
     }
     let has_drift = !report.differences.is_empty() || !report.direct.is_empty();
-    if has_drift
+    if (has_drift || versions::is_old(state.template_version))
         && !report.is_custom
         && let Some(note) = other_version(ports, stack, state.template_version).await
     {
@@ -138,7 +138,7 @@ pub async fn detect(
     Ok(report.apply(stack, &expected, state, inputs))
 }
 
-/// After a killed upgrade, the stack has another version than the state, and their differences would look like drift.
+/// After a killed upgrade, the stack has another version than the state.
 async fn other_version(ports: Ports<'_>, stack: &Stack, stored: u32) -> Option<Message> {
     let live = template::recognize(&ports.cloud_formation.template(&stack.id).await.ok()?)?.version;
     let note = format!(
@@ -147,8 +147,8 @@ async fn other_version(ports: Ports<'_>, stack: &Stack, stored: u32) -> Option<M
     (live != stored).then(|| Message::new(note).field(&stack_fields::TEMPLATE_VERSION).text(format!(" = `{live}`")))
 }
 
-/// Returns the expected state of a stack, from its version of the bundled template or from its deployed custom
-/// template. `None` if the version is unknown or the template cannot be read.
+/// Returns the expected state of a stack, from the bundled template if it has the current version, and otherwise
+/// from its deployed template. `None` if that cannot be read.
 ///
 /// # Errors
 /// Transient AWS errors.
@@ -159,8 +159,8 @@ pub async fn expected<'a>(
     inputs: &Inputs,
     region: &'a str,
 ) -> Result<Option<Expected<'a>>, Failure> {
-    if !inputs.uses_custom_template() {
-        return Ok(template::version(version).map(|_| Expected::new(version, stack, region)));
+    if !inputs.uses_custom_template() && version == template::VERSION {
+        return Ok(Some(Expected::new(stack, region)));
     }
     let text = match ports.cloud_formation.template(&stack.id).await {
         Ok(text) => text,
@@ -168,6 +168,9 @@ pub async fn expected<'a>(
         Err(_) => return Ok(None),
     };
     let Ok(tree) = document::tree(&text) else { return Ok(None) };
+    if !inputs.uses_custom_template() {
+        return Ok(Some(Expected::over(tree, stack, region)));
+    }
     let names = custom_template::known_names(&custom_template::summary_of(&tree), inputs);
     Ok(Some(Expected::over(tree, stack, region).named(names)))
 }

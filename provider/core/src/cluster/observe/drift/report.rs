@@ -12,9 +12,9 @@ use crate::cluster::api::state::ClusterState;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::marks;
 use crate::failure::{Advice, Client, Message};
+use crate::old_stacks::features::Feature;
 use crate::ports::Stack;
 use crate::stack::status::StackStatus;
-use crate::template::Feature;
 use crate::template::expected::Expected;
 use crate::value::Value;
 

@@ -44,7 +44,7 @@ fn expressions(node: &Json, pointer: &str, out: &mut Vec<(String, Json)>) {
 #[test]
 fn every_property_that_names_a_parameter_leads_to_an_input() {
     let stack = stack(&[("PrestoHttpPort", "8080"), ("WorkersCount", "3")]);
-    let expected = Expected::new(crate::template::VERSION, &stack, "us-east-1");
+    let expected = Expected::new(&stack, "us-east-1");
     let tree: Json = serde_json::from_str(template::JSON).expect("the template is JSON");
     let parameters = tree["Parameters"].as_object().expect("it has parameters");
     let mut properties = 0;
@@ -76,18 +76,18 @@ fn every_parameter_of_the_template_belongs_to_inputs() {
 #[test]
 fn conditions_are_evaluated_from_parameters() {
     let closed = stack(&[("PrestoHttpPort", "9000")]);
-    let expected = Expected::new(crate::template::VERSION, &closed, "us-east-1");
+    let expected = Expected::new(&closed, "us-east-1");
     let rules = expected.properties("SecurityGroup");
     assert_eq!(text(&rules["SecurityGroupIngress"][0]["FromPort"]), "9000");
     assert!(!expected.resources().contains_key("Superset"));
     let with_superset = stack(&[("LaunchSuperset", "yes")]);
-    assert!(Expected::new(crate::template::VERSION, &with_superset, "us-east-1").resources().contains_key("Superset"));
+    assert!(Expected::new(&with_superset, "us-east-1").resources().contains_key("Superset"));
 }
 
 #[test]
 fn differences_map_to_inputs() {
     let stack = stack(&[("AlarmTopic", "arn:aws:sns:us-east-1:123456789012:alarms"), ("WorkersCount", "3")]);
-    let expected = Expected::new(crate::template::VERSION, &stack, "us-east-1");
+    let expected = Expected::new(&stack, "us-east-1");
     let shown =
         |difference: Difference| field_and_value(&expected, &difference).map(|(field, value)| (field.path, value));
     let cases = [
@@ -115,7 +115,7 @@ fn differences_map_to_inputs() {
 #[test]
 fn a_note_never_shows_a_secret() {
     let stack = stack(&[]);
-    let expected = Expected::new(crate::template::VERSION, &stack, "us-east-1");
+    let expected = Expected::new(&stack, "us-east-1");
     let difference = Difference::new("MetastorePassword", "/SecretString", "correct", "horse");
     let note = difference.note(&expected).render(crate::failure::Client::Pulumi);
     assert!(!note.contains("correct") && !note.contains("horse"), "{note}");

@@ -1,6 +1,6 @@
 //! Known AWS error messages and the advice for each. Entries refer to inputs by [`Topic`].
 //!
-//! Source: AWS's documentation, and its messages in public logs and issues; read November 2026.
+//! Source: AWS's documentation, and its messages in public logs and issues.
 
 use super::{Hint, Topic};
 

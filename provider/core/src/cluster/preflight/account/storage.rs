@@ -1,0 +1,86 @@
+//! Checks of the S3 buckets that inputs name.
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::{BUCKET_ABSENT, BUCKET_ELSEWHERE};
+use starburst_schema::fields::{alluxio, presto, s3, stack};
+
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::preflight::case::Case;
+use crate::cluster::preflight::reads::Bucket;
+use crate::cluster::request::assets;
+use crate::cluster::validate::{Violations, local_fields};
+use crate::failure::Message;
+use crate::template::{Capability, MAX_BODY_BYTES};
+
+/// Checks that each bucket exists and is in the cluster's region.
+pub fn rules(case: &Case<'_>, found: &mut Violations) {
+    for (field, name, bucket) in &case.read.buckets {
+        match bucket {
+            Bucket::Absent => {
+                let message = Message::new(format!("bucket {name} does not exist"));
+                found.error(
+                    &BUCKET_ABSENT,
+                    field,
+                    message,
+                    Message::new("create the bucket first, or correct its name"),
+                );
+            }
+            Bucket::Exists(Some(region)) if *region != case.region => {
+                let message = Message::new(format!("bucket {name} is in {region}, and the cluster in {}", case.region));
+                elsewhere(case, field, message, found);
+            }
+            Bucket::Exists(_) => {}
+        }
+    }
+}
+
+/// Requires a bucket for the bundled template. [`rules`] checks one that the program names.
+pub fn for_template(case: &Case<'_>, found: &mut Violations) {
+    let is_elsewhere = |(field, _, bucket): &(&Field, String, Bucket)| {
+        field.path == alluxio::S3_ROOT_MOUNT.path
+            && matches!(bucket, Bucket::Exists(Some(region)) if !region.is_empty() && *region != case.region)
+    };
+    if case.inputs.is_written(&stack::ASSET_BUCKET) {
+        return;
+    }
+    if case.inputs.text(&s3::ENDPOINT).is_some() {
+        found.push(assets::needs_bucket("that of the root mount is not on AWS"));
+    } else if case.read.buckets.iter().any(is_elsewhere) {
+        found.push(assets::needs_bucket("that of the root mount is in another region"));
+    }
+}
+
+/// Reports a bucket in another region. The consequence depends on the input that names it.
+fn elsewhere(case: &Case<'_>, field: &Field, message: Message, found: &mut Violations) {
+    let is = |other: &Field| field.path == other.path;
+    let is_read_by_nodes = case.plan.template.is_bundled() && (is(&alluxio::S3_ROOT_MOUNT) || is(&s3::DATA_BUCKETS));
+    let is_isolated = is_read_by_nodes && case.read.facts.has_internet_access(case.inputs) == Some(false);
+    let gets_uploads = is(&stack::ASSET_BUCKET) && (case.plan.template.is_bundled() || has_uploads(case.inputs));
+    let why = if gets_uploads {
+        "the provider cannot upload to another one"
+    } else if is(&presto::EXCHANGE_URI) {
+        "Trino cannot use another region for its exchange"
+    } else if is_isolated {
+        "the subnet has no route to the internet, and an endpoint for S3 serves only its own region"
+    } else if is_read_by_nodes
+        && is(&s3::DATA_BUCKETS)
+        && case.engine.is_some_and(|engine| !engine.supports(Capability::S3CrossRegionAccess))
+    {
+        "PrestoDB, PrestoSQL and Trino before 476 reach only the region of the root mount"
+    } else {
+        "reads across regions are slow and are charged"
+    };
+    let instead = Message::new(format!("use a bucket in the cluster's region: {why}"));
+    // No node boots without its root mount.
+    if gets_uploads || is(&presto::EXCHANGE_URI) || is_isolated && is(&alluxio::S3_ROOT_MOUNT) {
+        found.error(&BUCKET_ELSEWHERE, field, message, instead);
+    } else {
+        found.warn(&BUCKET_ELSEWHERE, field, message, instead);
+    }
+}
+
+/// Returns whether the inputs have files or a template for the asset bucket.
+pub fn has_uploads(inputs: &Inputs) -> bool {
+    local_fields(inputs).next().is_some()
+        || inputs.text(&stack::TEMPLATE_BODY).is_some_and(|body| body.len() > MAX_BODY_BYTES)
+}

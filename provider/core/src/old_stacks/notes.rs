@@ -1,0 +1,150 @@
+//! What the preview of an upgrade says: the changes of access and behavior, each with the input that restores it.
+
+use starburst_schema::Field;
+use starburst_schema::codes::input::UPGRADE_NEEDS_INPUT;
+use starburst_schema::fields::catalogs::CATALOGS;
+use starburst_schema::fields::{access, alluxio, network, presto, superset};
+
+use super::bugs::may_have;
+use super::features::Feature;
+use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior};
+use crate::cluster::inputs::cache::CacheMode;
+use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::engine::disables;
+use crate::cluster::inputs::{catalogs, web_ports};
+use crate::failure::{Message, Violation};
+use crate::path::Path;
+use crate::template::{Engine, releases};
+
+const MANUAL: &str = concat!(env!("CARGO_PKG_REPOSITORY"), "/blob/main/docs/upgrade.md");
+
+/// Returns the notes of an upgrade. `cause` says why it happens, unless the program asks for it.
+#[must_use]
+pub fn of_upgrade(prior: &Prior, inputs: &Inputs, plan: &Plan, cause: Option<Message>) -> Notes {
+    let mut notes = Notes::default();
+    let Some((from, to)) = plan.template.other_version() else { return notes };
+    let upgrade = cause.unwrap_or_else(|| Message::new("this update")).text(format!(
+        " upgrades the bundled template from version {from} to version {to}, which replaces all nodes; see {MANUAL}"
+    ));
+    notes.add(NoteTopic::Upgrade, [upgrade]);
+    let [before, after] = [from, to].map(|version| catalogs::with_secret_references(inputs, version));
+    if before.written(&CATALOGS) != after.written(&CATALOGS) {
+        let outage =
+            ": catalogs with a password in a property, or with a secret user, fail until all nodes are replaced";
+        notes.add(Harm::Outage, [Message::of(&CATALOGS).text(outage)]);
+    }
+    notes.add(Harm::LostAccess, lost_access(prior, inputs, plan));
+    notes.add(NoteTopic::Defaults, hive_defaults(plan).chain(refused_statements(inputs, plan)));
+    notes
+}
+
+/// Refuses an upgrade that would lock out clients, until the program says which ones may stay.
+pub fn missing_inputs(prior: &Prior, inputs: &Inputs, plan: &Plan) -> impl Iterator<Item = Violation> {
+    let both = |is_set: &dyn Fn(&Inputs) -> bool| is_set(&prior.inputs) && is_set(inputs);
+    let shared_networks = plan.template.adds(Feature::OwnClientNetworks)
+        && both(&|one| {
+            one.is_on(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP) && one.is_written(&presto::EXTERNAL_ACCESS_CIDRS)
+        });
+    let networks = |field: &'static Field, service: &str| {
+        let message = Message::new("after the upgrade, the networks in ").field(&presto::EXTERNAL_ACCESS_CIDRS);
+        let instead = Message::new("list those that need it, or only the cluster's subnet");
+        (field, message.text(format!(" no longer reach {service}")), instead)
+    };
+    let audiences = (
+        &access::OIDC_ADDITIONAL_AUDIENCES,
+        Message::new("after the upgrade, tokens that were issued for other clients no longer log in"),
+        Message::new("list the clients that need it, or only the value of ").field(&access::OIDC_CLIENT_ID),
+    );
+    let has_alluxio = plan.cache_mode != Some(CacheMode::Embedded);
+    let all = [
+        (shared_networks && has_alluxio, networks(&alluxio::EXTERNAL_ACCESS_CIDRS, "Alluxio's web ports")),
+        (
+            shared_networks && both(&|one| one.is_on(&superset::ENABLED)),
+            networks(&superset::EXTERNAL_ACCESS_CIDRS, "Superset"),
+        ),
+        (plan.template.adds(Feature::FailsClosed) && both(&|one| one.is_written(&access::OIDC_ISSUER)), audiences),
+    ];
+    let missing = all.into_iter().filter(|(applies, (field, ..))| *applies && !inputs.is_written(field));
+    missing.map(|(_, (field, message, instead))| {
+        Violation::error(&UPGRADE_NEEDS_INPUT, Path::from(field), message, instead)
+    })
+}
+
+/// The plugin cannot tell whether anybody relies on these.
+fn lost_access(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    let fails_closed = plan.template.adds(Feature::FailsClosed);
+    let were_ports_open = prior.private_state.derived.get(web_ports::PARAMETER).is_none_or(|ports| ports != "closed");
+    let all = [
+        (
+            fails_closed && prior.inputs.is_written(&access::GRANTS) && inputs.is_written(&access::GRANTS),
+            "a grant on a table `orders` still covers `orders$snapshots`, but no other table such as `orders$archive`; \
+             add such tables to ",
+            &access::GRANTS,
+        ),
+        (
+            fails_closed && were_ports_open && web_ports::are_behind_login(inputs),
+            "Alluxio's web ports close, because they have no login; to keep them open, set ",
+            &alluxio::EXTERNAL_ACCESS_CIDRS,
+        ),
+        (
+            plan.template.adds(Feature::ExclusiveRules),
+            "rules that others added to the cluster's security group become drift, which the next apply after a \
+             refresh removes; move them to a group in ",
+            &network::SECURITY_GROUP_IDS,
+        ),
+    ];
+    all.into_iter().filter(|(applies, ..)| *applies).map(|(_, text, field)| Message::new(text).field(field)).collect()
+}
+
+fn hive_defaults(plan: &Plan) -> impl Iterator<Item = Message> {
+    let engine = plan.engine.filter(|_| plan.template.adds(Feature::PrestoHiveDefaults));
+    let all = [
+        (
+            engine.is_some_and(|engine| engine.trino_release().is_none()),
+            "Hive catalogs now find the columns of Parquet files by name, so a column that was renamed is NULL in \
+             older files; to read by position as before, set hive.parquet.use-column-names to false",
+        ),
+        (
+            engine.is_some_and(Engine::is_prestodb),
+            "Hive catalogs now ignore buckets when they read, because PrestoDB misreads those of Hive 3; \
+             queries of the column $bucket fail unless you set hive.ignore-table-bucketing to false",
+        ),
+    ];
+    all.into_iter().filter(|(applies, _)| *applies).map(|(_, text)| Message::new(text))
+}
+
+fn refused_statements(inputs: &Inputs, plan: &Plan) -> Option<Message> {
+    plan.template.adds(Feature::Guards).then_some(())?;
+    let engine = plan.engine.unwrap_or(Engine::trino(releases::DEFAULT));
+    let [hive, iceberg, delta] = ["hive", "iceberg", "delta"].map(|connector| may_have(inputs, connector));
+    let all = [
+        ("hive-columns", hive, "DROP COLUMN and RENAME COLUMN where a Hive table's files would be misread"),
+        ("hive-buckets", hive, "inserts into Hive tables with bucketing_version=2"),
+        ("table-folders", hive || iceberg || delta, "a new table or schema in another table's folder"),
+        ("deletion-vectors", delta, "writes to Delta Lake tables with deletion vectors"),
+    ];
+    let refused =
+        all.iter().filter(|(guard, applies, _)| *applies && engine.gets_guard(guard) && !disables(inputs, guard));
+    let refused = Vec::from_iter(refused.map(|(guard, _, statements)| format!("{statements} (`{guard}`)")));
+    (!refused.is_empty()).then(|| {
+        Message::new(format!("guards now refuse {}; see ", refused.join(", and "))).field(&presto::DISABLED_GUARDS)
+    })
+}
+
+/// Settings that only template version 4 overrides, each with the coordinator feature that triggers the override.
+pub const OVERRIDDEN_BY_VERSION_4: [(&str, &str); 14] = [
+    ("rules", "etc/rules.json"),
+    ("rules", "etc/groups"),
+    ("login", "etc/passwords"),
+    ("login", "web-ui.shared-secret"),
+    ("oidc", "http-server.authentication.oauth2.access-token-issuer"),
+    ("oidc", "http-server.authentication.oauth2.auth-url"),
+    ("oidc", "http-server.authentication.oauth2.end-session-url"),
+    ("oidc", "http-server.authentication.oauth2.jwks-url"),
+    ("oidc", "http-server.authentication.oauth2.refresh-tokens"),
+    ("oidc", "http-server.authentication.oauth2.refresh-tokens.secret-key"),
+    ("oidc", "http-server.authentication.oauth2.state-key"),
+    ("oidc", "http-server.authentication.oauth2.token-url"),
+    ("oidc", "http-server.authentication.oauth2.user-mapping.pattern"),
+    ("oidc", "http-server.authentication.oauth2.userinfo-url"),
+];

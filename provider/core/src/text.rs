@@ -1,0 +1,14 @@
+//! Text from users' files, and for messages.
+
+use std::borrow::Cow;
+
+/// Decodes UTF-8, or the encoding that a byte order mark names. Removes that mark, and replaces invalid bytes.
+#[must_use]
+pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
+    encoding_rs::UTF_8.decode(bytes).0
+}
+
+/// Returns a number with its noun, as `1 worker` or `2 workers`.
+pub(crate) fn counted(number: u32, one: &str, many: &str) -> String {
+    format!("{number} {}", if number == 1 { one } else { many })
+}
