@@ -135,6 +135,8 @@ fn descendants(client: u32, executable: &str) -> Result<Vec<u32>> {
 fn every_operation_once(world: &World) -> Result<()> {
     let operations = world.with(|state| {
         let stacks = state.places.values().flat_map(|region| region.stacks.values());
+        // The rerun of a killed create deletes a stack whose change set was never executed.
+        let stacks = stacks.filter(|stack| stack.events.iter().any(|event| event.logical != stack.name));
         stacks.map(|stack| stack.operations.iter().map(|(_, kind)| *kind).collect::<Vec<_>>()).collect::<Vec<_>>()
     });
     ensure!(operations == [["CREATE_STACK", "UPDATE_STACK", "DELETE_STACK"]], "{operations:?}");

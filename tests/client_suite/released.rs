@@ -11,6 +11,7 @@ use starburst_tests::demo::Aws;
 use starburst_tests::demo::backend::Backend;
 use starburst_tests::support::deployment::outcome::Inventory;
 use starburst_tests::support::deployment::{Deployment, Program, Tool};
+use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::TYPE;
 use starburst_tests::support::released::{self, Recordings, Scenario, VERSIONS, lifecycle};
 
@@ -120,4 +121,17 @@ fn with_a_newer_sdk() -> Result<()> {
     ensure!(project.stack_export()?.to_string().contains("github://"), "the newer SDK was not used");
     assert_eq!(project.outputs()?, made);
     Ok(())
+}
+
+#[test]
+fn drift_does_not_block_the_destroy_of_a_pinned_cluster() -> Result<()> {
+    let destroy = |tool: Tool| {
+        let mut client = tool.start()?;
+        let program = released::replay(client.as_mut(), 6, Scenario::Plain)?.with("stack.templateVersion", "6");
+        Outside { simulator: &client.simulator() }.delete("Workers")?;
+        client.refresh(&program)?.success()?;
+        client.apply(&program)?.refused("a repair needs the upgrade")?;
+        lifecycle::is_destroyed(client.as_mut(), &program).with_context(|| format!("{tool:?}"))
+    };
+    or_skip(Tool::ALL.into_iter().try_for_each(destroy))
 }

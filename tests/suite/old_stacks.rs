@@ -82,7 +82,9 @@ fn a_repair_upgrades_unless_the_version_is_pinned() -> Result<()> {
             outside.delete("Workers")?;
             outside.delete("Coordinators")?;
             client.refresh(&program)?.success()?;
-            client.preview(&program.with(PIN, version.to_string()))?.refused("a repair needs the upgrade")?;
+            let pinned = program.with(PIN, version.to_string());
+            client.preview(&pinned)?.shows("a repair needs the upgrade")?;
+            client.apply(&pinned)?.refused("a repair needs the upgrade")?;
             repair(client, &program)?.shows("Coordinators was removed")?.shows("a repair upgrades the bundled")?;
             assert_eq!(Inventory::of(outside.simulator).nodes["Workers"].len(), 2);
             assert_eq!(live_version(outside.simulator)?, VERSION);
@@ -109,7 +111,9 @@ fn workers_that_others_added_go_without_an_upgrade() -> Result<()> {
 
 #[test]
 fn no_cluster_is_created_or_replaced_on_an_old_version() -> Result<()> {
-    on_both(|client| client.preview(&Program::default().with(PIN, "6"))?.refused("writes only version").map(drop))?;
+    on_both(|client| {
+        client.preview(&Program::default().with(PIN, "6"))?.refused("a new or replaced cluster gets").map(drop)
+    })?;
     on_old(6, Scenario::Plain, |client, program| {
         let before = Inventory::of(&client.simulator());
         let moved = program.with("network.subnetId", fake_aws::seed::PRIVATE_SUBNET);
@@ -130,13 +134,15 @@ fn the_warning_names_the_faults_that_apply() -> Result<()> {
         "bucketing_version=2",
         "HAProxy",
         "other applications",
+        "Alluxio's web ports",
     ];
     for (version, scenario, expected) in [
-        (6, Scenario::Plain, [false, true, false, false, false, false]),
-        (6, Scenario::Full, [true, true, true, false, false, false]),
-        (6, Scenario::PrestoDb, [false, false, true, true, false, false]),
-        (5, Scenario::Plain, [false, true, false, false, true, false]),
-        (4, Scenario::Full, [true, true, true, false, false, true]),
+        (6, Scenario::Plain, [false, true, false, false, false, false, false]),
+        (6, Scenario::Full, [true, true, true, false, false, false, false]),
+        (6, Scenario::PrestoDb, [false, false, true, true, false, false, false]),
+        (5, Scenario::Plain, [false, true, false, false, true, false, false]),
+        (2, Scenario::Full, [true, true, true, false, false, false, true]),
+        (4, Scenario::Full, [true, true, true, false, false, true, false]),
     ] {
         on_old(version, scenario, |client, program| {
             let text = client.preview(program)?.text;
@@ -149,14 +155,15 @@ fn the_warning_names_the_faults_that_apply() -> Result<()> {
 
 #[test]
 fn the_preview_of_an_upgrade_says_what_changes() -> Result<()> {
-    let rows: [(u32, Scenario, &[&str]); 7] = [
+    let rows: [(u32, Scenario, &[&str]); 8] = [
         (6, Scenario::Plain, &["this update upgrades", "the cluster is down", "the coordinator is replaced"]),
-        (6, Scenario::BlueGreen, &["SB1208", "differ only in the node program", "the cluster is down"]),
+        (6, Scenario::BlueGreen, &["SB1208", "upgrade at a quiet time", "the cluster is down"]),
         (6, Scenario::Full, &["guards now refuse DROP COLUMN", "go to a standby", "Superset is replaced"]),
         (5, Scenario::Full, &["rules that others added", "the metastore is replaced"]),
         (5, Scenario::PrestoDb, &["Parquet files by name", "now ignore buckets", "pause writes during this update"]),
         (4, Scenario::Full, &["this takes two updates", "`orders$archive`", "while new ones fail"]),
         (3, Scenario::Full, &["catalogs with a password in a property"]),
+        (2, Scenario::Plain, &["only coordinators keep the nodes' IAM role"]),
     ];
     rows.into_iter().try_for_each(|(version, scenario, texts)| {
         on_old(version, scenario, |client, program| {

@@ -17,6 +17,7 @@ use super::values::encode::encode;
 use super::values::private::{Planned, Private};
 use super::values::shapes::CLUSTER;
 use super::values::{diagnostics, private, tree};
+use super::wire::diagnostic::Severity;
 use super::wire::{Diagnostic, plan_resource_change as wire};
 use super::{check, duplicates, identity, request, warnings};
 
@@ -85,7 +86,11 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let usage = provider.preview_use(prior.as_ref().map_or("", |prior| prior.id.as_str()));
     let replaces = replaced_stack.map_or(Replaces::Unknown, |stack| Replaces::Only(BTreeSet::from([stack])));
     let options = PreviewOptions { timeout, replaces, forced, usage };
-    let previewed = preview(provider, prior.as_ref(), &checked.inputs, &change, options).await?;
+    let (previewed, refusals) = match preview(provider, prior.as_ref(), &checked.inputs, &change, options).await {
+        // A destroy starts with this plan, and must not need the upgrade. An apply is still refused.
+        Err(errors) if change.upgrades_for_repair() && usage != PreviewUse::Again => (None, errors),
+        previewed => (previewed?, Vec::new()),
+    };
     let planner = StatePlanner {
         config: &config,
         prior: stored.as_ref(),
@@ -103,6 +108,11 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     // Prefer the preview's plan: if operators manage the group's size, only AWS has the counts for a rolling update.
     let mut found =
         warnings::diagnostics(previewed.as_ref().map_or(&change, |previewed| &previewed.plan), prior.is_some());
+    found.extend(refusals.into_iter().map(|error| Diagnostic {
+        severity: Severity::Warning.into(),
+        summary: format!("An apply would be refused: {}", error.summary),
+        ..error
+    }));
     let mut of_files = Vec::from_iter(checked.violations.iter().filter(|one| *one.code == UNREADABLE_FILE).cloned());
     if usage == PreviewUse::Again && prior.is_some() && of_files.is_empty() {
         let changed = private.refreshed_files.changed_in(&PlannedFiles::of(&checked.inputs));

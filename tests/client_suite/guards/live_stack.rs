@@ -160,12 +160,14 @@ fn unaffected_drift_does_not_block_an_update() -> Result<()> {
 }
 
 #[test]
-fn an_unreadable_template_is_reported() -> Result<()> {
+fn a_template_that_cannot_be_compared_is_not_executed() -> Result<()> {
     with_cluster(&Tool::BENCHES, &Program::default(), |cluster| {
         cluster.client.simulator().settings(|settings| settings.denied.push("cloudformation:GetTemplate".into()));
-        let texts = ["replace the nodes of Workers", "template was not compared"];
-        let change = |outside: &Outside| outside.stack(&LARGER, json!({}));
-        stops_until_refresh(cluster, &cluster.program.with(RETENTION, 90), change, texts)
+        let (next, before) = (cluster.program.with(RETENTION, 90), cluster.inventory().stacks);
+        cluster.client.preview(&next)?.success()?.shows("template was not compared")?;
+        cluster.client.apply(&next)?.refused("cloudformation:GetTemplate")?;
+        assert_eq!(cluster.inventory().stacks, before);
+        Ok(())
     })
 }
 

@@ -42,7 +42,8 @@ fn observed(region: &Region) -> Json {
     });
     // The next update or the destroy removes the templates that a killed run has left.
     let is_file = |key: &&String| !key.contains("/joint-template-");
-    let buckets = region.buckets.iter().map(|(name, bucket)| (name, Vec::from_iter(bucket.objects.keys().filter(is_file))));
+    let buckets =
+        region.buckets.iter().map(|(name, bucket)| (name, Vec::from_iter(bucket.objects.keys().filter(is_file))));
     // Instances and their volumes are covered by the groups. Whether EC2 still lists a terminated one depends on
     // timing.
     let lasting = region.ec2.iter().filter(|(kind, _)| !matches!(**kind, "instance" | "volume"));

@@ -70,7 +70,7 @@ pub fn upgrades(client: &mut dyn Deployment, program: &Program, version: u32, sc
         .shows("remove this")?;
     let mut changed = changed.with("stack.templateVersion", serde_json::Value::Null);
     for (path, value) in scenario.inputs_for_upgrade(version) {
-        client.preview(&changed)?.refused("SB1229")?;
+        client.preview(&changed)?.refused("SB1229")?.shows("which replaces all nodes; after the upgrade")?;
         changed = changed.with(path, value);
     }
     let (kept, old_nodes) = (lasting(&simulator), Inventory::of(&simulator).nodes);

@@ -5,10 +5,11 @@ use std::ops::RangeInclusive;
 use starburst_schema::DerivedParameter;
 use starburst_schema::codes::input::TEMPLATE_BUGS;
 use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::fields::{hive_metastore, presto, stack};
+use starburst_schema::fields::{access, hive_metastore, presto, stack};
 
 use super::features::Feature;
 use crate::cluster::api::{Plan, Prior};
+use crate::cluster::inputs::access::has_rules;
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::catalogs::Line;
 use crate::cluster::inputs::connectors::connectors;
@@ -19,36 +20,8 @@ use crate::ports::Stack;
 use crate::stack::arn;
 use crate::template::{Engine, VERSION, releases};
 
-/// Bugs of released versions, each with the versions that have it.
-const BUGS: [(RangeInclusive<u32>, &str); 21] = [
-    (
-        5..=5,
-        "on a current image of Amazon Linux, whose HAProxy is 3.0.16 or later, coordinators reset every connection",
-    ),
-    (1..=3, "nodes run files from buckets unchecked"),
-    (1..=3, "passwords in properties are readable"),
-    (1..=3, "access rules can break draining"),
-    (3..=3, "SQL users can read secrets while catalogs change"),
-    (3..=3, "Delta tables can lose commits"),
-    (
-        1..=4,
-        "a boot can fail on the order of Alluxio's jars, on a bucket in another region, or with CloudWatch metrics",
-    ),
-    (1..=4, "every node, Superset's too, reaches all ports of the others"),
-    (1..=4, "new queries fail while a coordinator drains"),
-    (4..=4, "tokens of other applications log in, and a user mapping in a folder is dropped"),
-    (4..=4, "refused or removed access rules can leave all tables open"),
-    (3..=5, "task retries reach S3 without TLS"),
-    (1..=5, "a Glue catalog with a customer managed key is unreadable"),
-    (5..=5, "a blue/green update can switch to nodes that fail every query"),
-    (3..=5, "a catalog can keep its old database after a failed change"),
-    (1..=5, "files written through Alluxio lose a catalog's encryption"),
-    (1..=5, "changing the number of coordinators can stop the cluster"),
-    (1..=5, "a full or damaged Alluxio journal keeps every new coordinator from booting"),
-    (5..=5, "a read of a preloaded Hive table can fail while it is written"),
-    (1..=5, "with a metastore node, a crash during a commit can lock an Iceberg table forever"),
-    (5..=5, "PrestoDB reads Parquet columns by position and misreads Hive 3's buckets, which gives wrong results"),
-];
+/// A warning names this many bugs.
+const NAMED: usize = 6;
 
 /// Returns whether a bundled stack has [`Feature::Guards`], by a parameter that came with them. That saves a call.
 #[must_use]
@@ -56,10 +29,48 @@ pub fn has_guards(stack: &Stack) -> bool {
     stack.parameters.contains_key(DerivedParameter::Drain.name())
 }
 
-/// Returns the wrong results and lost data that this cluster risks without guards. An unknown engine counts as Trino.
+/// Returns the bugs of a version that apply to a cluster, the worst first. An unknown engine counts as Trino.
 #[must_use]
-pub fn wrong_answers(inputs: &Inputs, engine: Option<Engine>, mode: Option<CacheMode>) -> Vec<&'static str> {
+pub fn list(version: u32, inputs: &Inputs, engine: Option<Engine>, mode: Option<CacheMode>) -> Vec<&'static str> {
     let engine = engine.unwrap_or(Engine::trino(releases::DEFAULT));
+    let (has_alluxio, has_rules) = (mode != Some(CacheMode::Embedded), has_rules(inputs));
+    let urgent = [
+        (
+            5..=5,
+            true,
+            "on a current image of Amazon Linux, with HAProxy 3.0.16 or later, coordinators reset every connection",
+        ),
+        (
+            1..=2,
+            inputs.is_written(&presto::EXTERNAL_ACCESS_CIDRS),
+            "the external networks also reach Alluxio's web ports, which show every file without a login",
+        ),
+        (4..=4, inputs.is_written(&access::OIDC_ISSUER), "tokens of other applications log in"),
+        (4..=4, has_rules, "refused or removed access rules can leave all tables open"),
+        (1..=3, true, "passwords in properties are readable, and nodes run files from buckets unchecked"),
+        (3..=3, inputs.is_written(&CATALOGS), "SQL users can read secrets while catalogs change"),
+        (3..=3, may_have(inputs, "delta"), "Delta Lake tables can lose commits"),
+        (
+            1..=5,
+            engine.is_prestodb() && may_have(inputs, "hive"),
+            "PrestoDB reads Parquet columns by position and misreads Hive 3's buckets, which gives wrong results",
+        ),
+    ];
+    let others = [
+        (1..=2, has_alluxio, "writes of files over 16 MB fail"),
+        (1..=4, true, "every node reaches all ports of the others"),
+        (3..=5, inputs.is_written(&presto::EXCHANGE_URI), "task retries reach S3 without TLS"),
+        (1..=5, has_alluxio, "a full or damaged Alluxio journal keeps every new coordinator from booting"),
+    ];
+    let applies = |(versions, applies, bug): (RangeInclusive<u32>, bool, &'static str)| {
+        (applies && versions.contains(&version)).then_some(bug)
+    };
+    let unguarded = if Feature::Guards.is_in(version) { Vec::new() } else { wrong_answers(inputs, engine, mode) };
+    urgent.into_iter().filter_map(applies).chain(unguarded).chain(others.into_iter().filter_map(applies)).collect()
+}
+
+/// Returns the wrong results and lost data that a cluster risks without guards.
+fn wrong_answers(inputs: &Inputs, engine: Engine, mode: Option<CacheMode>) -> Vec<&'static str> {
     let (is_trino, is_prestodb) = (engine.trino_release().is_some(), engine.is_prestodb());
     let is_unfixed = is_trino && engine.release() < releases::FIXED;
     let [hive, iceberg, delta] = ["hive", "iceberg", "delta"].map(|connector| may_have(inputs, connector));
@@ -115,22 +126,18 @@ pub(super) fn may_have(inputs: &Inputs, connector: &str) -> bool {
 #[must_use]
 pub fn warning(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Violation> {
     let version = plan.template.next_version();
-    let of_version = BUGS.iter().filter(|(versions, _)| versions.contains(&version)).map(|(_, bug)| *bug);
-    let mut bugs = Vec::from_iter(of_version);
-    if !Feature::Guards.is_in(version) {
-        bugs.extend(wrong_answers(inputs, plan.engine, plan.cache_mode));
-    }
-    if bugs.is_empty() {
-        return None;
-    }
+    let bugs = list(version, inputs, plan.engine, plan.cache_mode);
+    let (worst, rest) = bugs.split_at(bugs.len().min(NAMED));
+    worst.first()?;
+    let more = if rest.is_empty() { String::new() } else { format!("; and {} more, which `status` lists", rest.len()) };
     let message = Message::new(format!(
-        "version {version} of the bundled template has bugs that version {VERSION} fixes: {}",
-        bugs.join("; ")
+        "version {version} of the bundled template has bugs that version {VERSION} fixes: {}{more}",
+        worst.join("; ")
     ));
     let instead = Message::new(match arn::provisioned_product(&prior.id) {
         Some(_) => "give the product in Service Catalog the current template".to_owned(),
         None => format!(
-            "use `{VERSION}` to upgrade, which replaces the nodes; any change but the number of workers upgrades too"
+            "use `{VERSION}` to upgrade, which replaces the nodes; most other changes upgrade too, except the number of workers"
         ),
     });
     Some(Violation::warning(&TEMPLATE_BUGS, Path::from(&stack::TEMPLATE_VERSION), message, instead))

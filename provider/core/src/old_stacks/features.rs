@@ -6,6 +6,8 @@
 pub enum Feature {
     /// Alluxio and Superset have their own lists of client networks.
     OwnClientNetworks,
+    /// Each kind of node has its own IAM role.
+    OwnRoles,
     /// Nodes read passwords from a secret of the stack, and single keys of JSON secrets.
     HiddenPasswords,
     /// Coordinators apply a certificate, users, groups and rules while Trino runs.
@@ -48,7 +50,7 @@ impl Feature {
     #[must_use]
     pub const fn since(self) -> u32 {
         match self {
-            Self::OwnClientNetworks => 3,
+            Self::OwnClientNetworks | Self::OwnRoles => 3,
             Self::HiddenPasswords | Self::LiveAccess | Self::ZeroWorkers | Self::ShortDrain => 4,
             Self::NodeIsolation
             | Self::FailsClosed

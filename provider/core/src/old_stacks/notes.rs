@@ -3,7 +3,7 @@
 use starburst_schema::Field;
 use starburst_schema::codes::input::UPGRADE_NEEDS_INPUT;
 use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::fields::{access, alluxio, network, presto, superset};
+use starburst_schema::fields::{access, alluxio, ec2, network, presto, superset};
 
 use super::bugs::may_have;
 use super::features::Feature;
@@ -18,12 +18,12 @@ use crate::template::{Engine, releases};
 
 const MANUAL: &str = concat!(env!("CARGO_PKG_REPOSITORY"), "/blob/main/docs/upgrade.md");
 
-/// Returns the notes of an upgrade. `cause` says why it happens, unless the program asks for it.
+/// Returns the notes of an upgrade.
 #[must_use]
-pub fn of_upgrade(prior: &Prior, inputs: &Inputs, plan: &Plan, cause: Option<Message>) -> Notes {
+pub fn of_upgrade(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     let mut notes = Notes::default();
     let Some((from, to)) = plan.template.other_version() else { return notes };
-    let upgrade = cause.unwrap_or_else(|| Message::new("this update")).text(format!(
+    let upgrade = plan.upgrade_cause.clone().unwrap_or_else(|| Message::new("this update")).text(format!(
         " upgrades the bundled template from version {from} to version {to}, which replaces all nodes; see {MANUAL}"
     ));
     notes.add(NoteTopic::Upgrade, [upgrade]);
@@ -34,7 +34,7 @@ pub fn of_upgrade(prior: &Prior, inputs: &Inputs, plan: &Plan, cause: Option<Mes
         notes.add(Harm::Outage, [Message::of(&CATALOGS).text(outage)]);
     }
     notes.add(Harm::LostAccess, lost_access(prior, inputs, plan));
-    notes.add(NoteTopic::Defaults, hive_defaults(plan).chain(refused_statements(inputs, plan)));
+    notes.add(NoteTopic::Upgrade, hive_defaults(plan).chain(refused_statements(inputs, plan)));
     notes
 }
 
@@ -66,8 +66,18 @@ pub fn missing_inputs(prior: &Prior, inputs: &Inputs, plan: &Plan) -> impl Itera
     ];
     let missing = all.into_iter().filter(|(applies, (field, ..))| *applies && !inputs.is_written(field));
     missing.map(|(_, (field, message, instead))| {
-        Violation::error(&UPGRADE_NEEDS_INPUT, Path::from(field), message, instead)
+        with_cause(plan, Violation::error(&UPGRADE_NEEDS_INPUT, Path::from(field), message, instead))
     })
+}
+
+/// Adds to a refusal why the update is an upgrade, if the program does not ask for one.
+#[must_use]
+pub fn with_cause(plan: &Plan, mut violation: Violation) -> Violation {
+    if let Some(cause) = plan.upgrade_cause.clone() {
+        violation.message =
+            cause.text(" upgrades the bundled template, which replaces all nodes; ").then(violation.message);
+    }
+    violation
 }
 
 /// The plugin cannot tell whether anybody relies on these.
@@ -75,6 +85,12 @@ fn lost_access(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let fails_closed = plan.template.adds(Feature::FailsClosed);
     let were_ports_open = prior.private_state.derived.get(web_ports::PARAMETER).is_none_or(|ports| ports != "closed");
     let all = [
+        (
+            plan.template.adds(Feature::OwnRoles) && inputs.is_absent(&ec2::INSTANCE_PROFILE),
+            "only coordinators keep the nodes' IAM role, so add the new roles of workers and the metastore to the bucket \
+             policies, key policies and Lake Formation grants that name it; to keep one role, set ",
+            &ec2::INSTANCE_PROFILE,
+        ),
         (
             fails_closed && prior.inputs.is_written(&access::GRANTS) && inputs.is_written(&access::GRANTS),
             "a grant on a table `orders` still covers `orders$snapshots`, but no other table such as `orders$archive`; \

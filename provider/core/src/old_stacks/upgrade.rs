@@ -74,6 +74,9 @@ pub fn other_pin(inputs: &Inputs, template: &TemplateChange, cause: Option<&Mess
         (Some((own, _)), Some(cause)) if pin == own => Message::new(format!("version {pin} is pinned, but "))
             .then(cause.clone())
             .text(format!(" needs the upgrade to version {VERSION}")),
+        (None, _) => {
+            Message::new(format!("a new or replaced cluster gets version {VERSION} of the template, not {pin}"))
+        }
         _ => Message::new(format!("the provider writes only version {VERSION} of the bundled template, not {pin}")),
     };
     let instead =

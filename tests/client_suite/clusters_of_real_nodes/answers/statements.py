@@ -60,7 +60,8 @@ def failures(trino: Trino, judge: PostgreSql, wrong: set[str]) -> Iterator[str]:
                 yield f"{where} PostgreSQL gives {judged}, not {line.right}"
             hive = {name: f"files.{trino.schema}.{name}{line.number}" for name in "gh"}
             folders = {"folder": f"{trino.folder}/{line.number}", "managed": f"{trino.folder}/h{line.number}"}
-            answer = line.answer(trino, s=f"{trino.schema}_{line.number}", **hive, **folders)
+            names = {"s": f"{trino.schema}_{line.number}", "schema": trino.schema, "line": str(line.number)}
+            answer = line.answer(trino, **names, **hive, **folders)
         except RefusedError as error:
             # Without this guard, a lost table or Trino's own message is the wrong result.
             if line.state not in wrong or line.issue != "table-folders":

@@ -7,7 +7,7 @@ use starburst_schema::{DERIVED, Effect, FIELDS, Field, Role};
 use super::notes::Notes;
 use crate::cluster::api::node_times::Estimate;
 use crate::cluster::inputs::cache::CacheMode;
-use crate::failure::Violation;
+use crate::failure::{Message, Violation};
 use crate::old_stacks::features::Feature;
 use crate::old_stacks::versions;
 use crate::path::Path;
@@ -55,6 +55,8 @@ pub struct Plan {
     pub changes: Vec<Change>,
     /// Work that the update must do even if no field changes.
     pub pending: BTreeSet<Pending>,
+    /// What makes the update upgrade the bundled template, unless the program asks for that.
+    pub upgrade_cause: Option<Message>,
     /// Paths that force a new stack.
     pub replace: Vec<Path>,
     /// The reason why a replacement must delete the old stack first; `None` if both can exist together.
@@ -215,6 +217,14 @@ impl TemplateChange {
 }
 
 impl Plan {
+    /// Returns whether nothing but a repair upgrades the bundled template.
+    #[must_use]
+    pub fn upgrades_for_repair(&self) -> bool {
+        let is_version =
+            |change: &Change| change.path == Path::from(&starburst_schema::fields::stack::TEMPLATE_VERSION);
+        self.upgrade_cause.is_some() && self.changes.iter().all(is_version)
+    }
+
     /// Returns whether anything changes.
     #[must_use]
     pub fn is_empty(&self) -> bool {

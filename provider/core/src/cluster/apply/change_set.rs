@@ -54,6 +54,7 @@ pub async fn preview(
     ports: Ports<'_>,
     prior: &Prior,
     inputs: &Inputs,
+    plan: &Plan,
     request: StackRequest,
     renew: bool,
     notes: &mut Notes,
@@ -68,7 +69,7 @@ pub async fn preview(
         ..Operation::new(Goal::Update, inputs.stack_name().unwrap_or_default())
     };
     match stack::run(ports, operation).await {
-        Outcome::Previewed { prepared, .. } => describe(&prepared, &fields, notes),
+        Outcome::Previewed { prepared, .. } => describe(&prepared, &fields, plan, notes),
         Outcome::Failed { failure, .. } => return Err(failure),
         // A preview has no other outcome.
         _ => {}
@@ -113,7 +114,7 @@ pub fn shown(plan: &Plan) -> PlannedChanges {
     }
 }
 
-fn describe(prepared: &Prepared, fields: &Fields, notes: &mut Notes) {
+fn describe(prepared: &Prepared, fields: &Fields, plan: &Plan, notes: &mut Notes) {
     let (mut lines, mut warnings) = (Vec::new(), Vec::new());
     match prepared {
         Prepared::Created(set) if set.name.is_empty() => {
@@ -130,7 +131,7 @@ fn describe(prepared: &Prepared, fields: &Fields, notes: &mut Notes) {
                     "no resource changes: only outputs or deletion policies of the template change",
                 ));
             }
-            lines.extend(set.changes.iter().map(|change| line(change, fields)));
+            lines.extend(set.changes.iter().map(|change| line(change, fields, plan)));
             for finding in set.findings.iter().filter(|finding| !finding.fails) {
                 let cause = stack::diagnosis::cause::of_finding(finding, fields);
                 let text = Message::new(format!("early validation ({}): {}", cause.resource_type, cause.reason));
@@ -155,7 +156,7 @@ fn describe(prepared: &Prepared, fields: &Fields, notes: &mut Notes) {
 }
 
 /// Renders one resource change: the action, the changed properties and the inputs that cause it.
-fn line(change: &ResourceChange, fields: &Fields) -> Message {
+fn line(change: &ResourceChange, fields: &Fields, plan: &Plan) -> Message {
     let what = match (change.action.as_str(), change.replacement.as_str()) {
         ("Add", _) => "is added",
         ("Remove", _) => "is removed",
@@ -175,7 +176,9 @@ fn line(change: &ResourceChange, fields: &Fields) -> Message {
     if !properties.is_empty() {
         message = message.text(format!(": {}", properties.join(", ")));
     }
-    let causes = causes(change, fields);
+    let mut causes = causes(change, fields);
+    // In an upgrade, AWS also names the parameters that the old template did not declare.
+    causes.retain(|path| plan.template.other_version().is_none() || plan.changes.iter().any(|one| one.path == *path));
     if causes.is_empty() { message } else { message.text(", because of ").paths(&causes) }
 }
 

@@ -181,7 +181,7 @@ async fn of_request(builder: RequestBuilder<'_>, prior: &Prior, usage: PreviewUs
             notes.add(NoteTopic::ChangeSet, [why]);
         } else {
             let (request, _) = unless_cancelled(ports, builder.upload(draft?, Upload::Template)).await?;
-            change_set::preview(ports, prior, inputs, request, usage == PreviewUse::Shown, notes).await?;
+            change_set::preview(ports, prior, inputs, plan, request, usage == PreviewUse::Shown, notes).await?;
         }
     }
     Ok(findings)

@@ -80,7 +80,7 @@ fn obstacles(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<(&'static Field
         (&ec2::HA_COORDINATOR_COUNT, "both sets of nodes must have the same number of coordinators"),
     ];
     if !changes_only_node_program(plan) {
-        found.push((&stack::TEMPLATE_VERSION, "the two template versions must differ only in the node program"));
+        found.push((&stack::TEMPLATE_VERSION, "the two template versions differ in more than the node program"));
     }
     found.extend(before.is_written(&presto::EXCHANGE_URI).then_some((&presto::EXCHANGE_URI, ROLES)));
     found.extend(CERTIFICATES.map(|field| (field, PORTS)).into_iter().filter(|_| inputs.may_switch(before, has_https)));
@@ -136,6 +136,8 @@ pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation>
             let message = Message::new(format!("{outcome} be blue/green: {why}"));
             let instead = if field.path == alluxio::MODE.path && !plan.touches(field) {
                 Message::new("set it to `tiered` in this update, so that later ones can be blue/green")
+            } else if field.path == stack::TEMPLATE_VERSION.path {
+                Message::new("upgrade at a quiet time")
             } else {
                 Message::new("apply this change separately, or the whole update at a quiet time")
             };

@@ -125,7 +125,9 @@ fn update(changes: impl Fn(&Inputs) -> Vec<Change>, prior: &Prior, inputs: &Inpu
     }
     if plan.replace.is_empty() {
         plan.violations.extend(upgrade::other_pin(inputs, &plan.template, cause.as_ref()));
-        plan.notes.append(old_stacks::notes::of_upgrade(prior, inputs, &plan, cause));
+        plan.upgrade_cause = cause;
+        plan.violations.extend(Vec::from_iter(old_stacks::notes::missing_inputs(prior, inputs, &plan)));
+        plan.notes.append(old_stacks::notes::of_upgrade(prior, inputs, &plan));
     }
     hide_secrets(Some(prior), inputs, &mut plan);
     plan
@@ -281,7 +283,6 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
         violations.extend(old_stacks::bugs::warning(prior, inputs, plan));
         return violations;
     }
-    violations.extend(old_stacks::notes::missing_inputs(prior, inputs, plan));
     violations.extend(cache::share_without_tiers(inputs, plan));
     violations.extend(cache::writes_without_key(inputs, plan));
     violations.extend(rolls::long_drain_of_coordinators(inputs, plan));

@@ -141,7 +141,9 @@ async fn template_bugs(ports: Ports<'_>, stack: &Stack) -> Vec<&'static str> {
     let resolved = list_objects::resolve(ports, stack, VERSION).await;
     let inputs = inputs_of(resolved.as_ref().map_or(stack, |(resolved, _)| resolved));
     let mode = CacheMode::parse(inputs.written(&alluxio::MODE)).unwrap_or(CacheMode::Cluster);
-    bugs::wrong_answers(&inputs, engine_of(stack), Some(mode))
+    let body = ports.cloud_formation.template(&stack.id).await.unwrap_or_default();
+    let version = crate::template::recognize(&body).map_or(Feature::Guards.since() - 1, |found| found.version);
+    bugs::list(version, &inputs, engine_of(stack), Some(mode))
 }
 
 fn engine_of(stack: &Stack) -> Option<Engine> {

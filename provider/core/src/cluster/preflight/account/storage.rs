@@ -10,6 +10,7 @@ use crate::cluster::preflight::reads::Bucket;
 use crate::cluster::request::assets;
 use crate::cluster::validate::{Violations, local_fields};
 use crate::failure::Message;
+use crate::old_stacks::notes::with_cause;
 use crate::template::{Capability, MAX_BODY_BYTES};
 
 /// Checks that each bucket exists and is in the cluster's region.
@@ -44,9 +45,9 @@ pub fn for_template(case: &Case<'_>, found: &mut Violations) {
         return;
     }
     if case.inputs.text(&s3::ENDPOINT).is_some() {
-        found.push(assets::needs_bucket("that of the root mount is not on AWS"));
+        found.push(with_cause(case.plan, assets::needs_bucket("that of the root mount is not on AWS")));
     } else if case.read.buckets.iter().any(is_elsewhere) {
-        found.push(assets::needs_bucket("that of the root mount is in another region"));
+        found.push(with_cause(case.plan, assets::needs_bucket("that of the root mount is in another region")));
     }
 }
 
