@@ -173,7 +173,7 @@ fn turn_round(name: &str, settings: &mut Settings) {
         "hook" => return settings.roll_waits_for_hook = true,
         "failure" => return settings.failure_of_leaving_nodes = false,
         "recreated" | "added-rule" => return settings.drift_types.clear(),
-        "script" => Opposite::MetadataAsWritten,
+        "script" => Opposite::MetadataIsCut,
         "stack-id" => Opposite::InstancesLackStackTags,
         "metadata" => Opposite::MetadataIsNoChange,
         "tags" => Opposite::TagsMakeLaunchVersions,

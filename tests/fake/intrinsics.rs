@@ -281,7 +281,8 @@ mod tests {
                     "No": {"Fn::Not": [{"Condition": "Yes"}]},
                     "Both": {"Fn::And": [{"Condition": "Yes"}, {"Fn::Or": [{"Condition": "No"}, {"Condition": "Yes"}]}]}
                 }
-            }),
+            })
+            .into(),
         };
         let parameters = BTreeMap::from([("P".to_owned(), json!("x")), ("L".to_owned(), json!(["a", "b"]))]);
         Scope {

@@ -20,8 +20,8 @@ pub enum RepeatedTokens {
 /// A behavior that is the opposite of what the provider assumes. `cargo demo --aws real` must detect each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Opposite {
-    /// DescribeStackResource returns metadata without evaluating its functions.
-    MetadataAsWritten,
+    /// DescribeStackResource returns only the first 32,768 characters of metadata.
+    MetadataIsCut,
     /// A metadata-only change is not an update.
     MetadataIsNoChange,
     /// Instances do not get the tags that CloudFormation gives to their group.

@@ -5,6 +5,7 @@ use super::error::ApiError;
 use super::memo::Memo;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// Largest inline body, bytes.
 pub const MAX_BODY: usize = 51_200;
@@ -17,7 +18,7 @@ pub struct Template {
     /// The text as it was given.
     pub body: String,
     /// The tree, short tags written out as `Fn::…`.
-    pub tree: Value,
+    pub tree: Arc<Value>,
 }
 
 static NOTHING: std::sync::LazyLock<Map<String, Value>> = std::sync::LazyLock::new(Map::new);
@@ -42,7 +43,7 @@ impl Template {
         } else {
             super::yaml::tree(text).map_err(ApiError::validation)?
         };
-        let template = Self { body: body.to_owned(), tree };
+        let template = Self { body: body.to_owned(), tree: Arc::new(tree) };
         template.check()?;
         Ok(template)
     }

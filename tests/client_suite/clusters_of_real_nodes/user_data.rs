@@ -96,9 +96,9 @@ pub fn node_script() -> Result<String> {
 }
 
 #[test]
-fn no_resource_has_more_than_32_kb_of_metadata() -> Result<()> {
+fn no_resource_has_more_metadata_than_public_templates() -> Result<()> {
     for (id, metadata) in both_forms()?.iter().flatten() {
-        ensure!(metadata.to_string().len() <= 32_000, "{id} has {} bytes", metadata.to_string().len());
+        ensure!(metadata.to_string().len() <= 42_000, "{id} has {} bytes", metadata.to_string().len());
     }
     Ok(())
 }

@@ -61,9 +61,8 @@ impl Assumption {
 pub static ASSUMPTIONS: [Assumption; 18] = [
     Assumption {
         name: "script",
-        claim: "DescribeStackResource returns 28 KB of metadata that is joined from parameters, unchanged, and the same \
-                text as a literal is no update",
-        otherwise: "no node gets its program, or a cluster's template cannot move between a request and a bucket",
+        claim: "DescribeStackResource returns 40 KB of metadata unchanged, and the same text again is no update",
+        otherwise: "no node gets its program, or every update fails",
         trial: |site, name| Box::pin(script(site, name)),
     },
     Assumption {

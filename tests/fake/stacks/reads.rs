@@ -291,7 +291,7 @@ pub fn resources(w: &mut State, place: &AccountRegion, params: &Value) -> Answer
 pub fn one_resource(w: &mut State, place: &AccountRegion, params: &Value) -> Answer {
     let logical = get(params, "LogicalResourceId");
     let name = get(params, "StackName");
-    let as_written = w.settings.does(Opposite::MetadataAsWritten);
+    let limit = if w.settings.does(Opposite::MetadataIsCut) { 32_768 } else { usize::MAX };
     let stack = find(w, place, params).map_err(|_| ApiError::validation(format!("Stack '{name}' does not exist")))?;
     let found = stack
         .resources
@@ -301,8 +301,8 @@ pub fn one_resource(w: &mut State, place: &AccountRegion, params: &Value) -> Ans
     if let Some(map) = detail.as_object_mut() {
         map.insert("StackId".into(), json!(stack.arn));
         map.insert("StackName".into(), json!(stack.name));
-        let metadata = if as_written { &found.definition["Metadata"] } else { &found.metadata };
-        map.insert("Metadata".into(), json!(as_stored(&metadata.to_string())));
+        let metadata: String = as_stored(&found.metadata.to_string()).chars().take(limit).collect();
+        map.insert("Metadata".into(), json!(metadata));
     }
     Ok(json!({ "StackResourceDetail": detail }))
 }

@@ -13,7 +13,11 @@ pub type Tree = Json;
 /// # Errors
 /// The parser's message, with the line number if available.
 pub fn tree(text: &str) -> Result<Tree, String> {
-    read(text).map(|(tree, _)| tree)
+    // For JSON, `read` takes a second, slower pass that only finds warnings.
+    match serde_json::from_str::<Json>(text) {
+        Ok(tree) if tree["Resources"].is_object() && !text.contains('\u{fffd}') => Ok(tree),
+        _ => read(text).map(|(tree, _)| tree),
+    }
 }
 
 /// Parses any JSON or YAML document.
