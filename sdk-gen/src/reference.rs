@@ -261,8 +261,10 @@ mod tests {
     fn every_parameter_has_its_line_once() {
         let page = parameters();
         let of_fields = FIELDS.iter().filter_map(|field| field.parameter).map(|parameter| parameter.name);
+        let declared = &starburst_core::template::tree()["Parameters"];
         for name in of_fields.chain(DERIVED.iter().map(|derived| derived.name)) {
-            assert_eq!(page.matches(&format!("\n| `{name}`")).count(), 1, "{name}");
+            let lines = page.matches(&format!("\n| `{name}`")).count();
+            assert_eq!(lines, usize::from(declared.get(name).is_some()), "{name}");
         }
         assert!(page.contains("MON-FRI\\|Europe/Berlin"), "an unescaped bar would split the cell");
     }
