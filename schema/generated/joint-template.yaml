@@ -1341,7 +1341,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q b569246f402d2e5afff7c59546453ecba1979de4cdb4ab1a194d3147cd8550df && exec bash node.sh boot
+        sha256sum node.sh | grep -q 131172c9988020cacb788424043919888c0774b889fd38e65dcc26680e65d36d && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -11760,8 +11760,12 @@ Resources:
         def with_workarounds(engine, text):
 
             config = properties.read(text)
-            wanted = engine.workarounds(config.get("connector.name", "").strip())
-            missing = {name: value for name, value in wanted.items() if name not in config}
+            written = config.get("connector.name", "").strip()
+
+            connector = "delta_lake" if written == "delta-lake" else written
+            missing = {name: value for name, value in engine.workarounds(connector).items() if name not in config}
+            if connector != written:
+                missing["connector.name"] = connector
             return properties.replaced(text, missing) if missing else text
 
 

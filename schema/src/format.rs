@@ -163,8 +163,8 @@ impl Format {
             }
             Self::Scope => "a scope such as `openid`: at most 100 characters, without spaces, commas or quotes",
             Self::Audience => "an audience such as `api://trino`: at most 255 characters, without spaces or commas",
-            Self::UserName => "a name of at most 255 characters, without commas and without `{{`",
-            Self::LoginName => "a name of at most 255 characters, without commas, colons and `{{`",
+            Self::UserName => "a name of at most 255 characters, without commas",
+            Self::LoginName => "a name of at most 255 characters, without commas and colons",
             Self::Tables => "catalog, schema and table, such as `lake.sales.*`",
             Self::DnsName => "a DNS name such as `trino.corp.example`, without scheme and port",
             Self::PrestoDbRelease => {
@@ -249,7 +249,7 @@ impl Format {
             Self::Audience => (1..=255).contains(&text.len()) && text.chars().all(|c| c.is_ascii_graphic() && c != ','),
             Self::UserName => forms::is_user_name(text),
             Self::LoginName => forms::is_user_name(text) && !text.contains(':'),
-            Self::Tables => parse_tables(text).is_some() && !text.contains(forms::DYNAMIC_REFERENCE),
+            Self::Tables => parse_tables(text).is_some(),
             Self::DnsName => forms::is_host(text) && text.contains('.') && text.parse::<std::net::Ipv4Addr>().is_err(),
             Self::PrestoDbRelease => forms::is_prestodb_release(text),
             Self::HostedZone => {

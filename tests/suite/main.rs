@@ -7,6 +7,7 @@ mod answers;
 mod assets;
 mod batches;
 mod blue_green;
+mod brought_input;
 mod busy_groups;
 mod cache_modes;
 mod canaries;

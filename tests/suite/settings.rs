@@ -88,7 +88,8 @@ async fn files_from_a_helm_chart_are_checked() -> Result<()> {
     ] {
         let first =
             if name == "resource-groups.properties" { "resource-groups.configuration-manager=file\n" } else { "" };
-        let (_folder, program) = with_folder(&[(name, &format!("{first}{text}")), ("groups.json", "{}")])?;
+        let groups = r#"{ "rootGroups": [], "selectors": [] }"#;
+        let (_folder, program) = with_folder(&[(name, &format!("{first}{text}")), ("groups.json", groups)])?;
         let preview = both.previewed(&program).await?;
         says(&preview, &[words])?;
         assert_eq!(preview.contains("SB1"), !words.is_empty(), "{preview}");

@@ -278,7 +278,7 @@ pub struct Failure {
     pub causes: Vec<Cause>,
     /// Next steps for the user.
     pub hints: Vec<Message>,
-    /// Violations; only set for [`FailureKind::Invalid`].
+    /// The errors, and then the warnings that were found with them; only set for [`FailureKind::Invalid`].
     pub violations: Vec<Violation>,
 }
 
@@ -355,11 +355,26 @@ impl Failure {
         failure.violations = violations;
         failure
     }
-    /// Returns several lines for a terminal: summary, causes, hints.
+    /// Adds what other checks have found, if this is a failure of the inputs.
+    #[must_use]
+    pub fn with_findings(mut self, others: impl IntoIterator<Item = Violation>) -> Self {
+        if self.violations.is_empty() {
+            return self;
+        }
+        let new = Vec::from_iter(others.into_iter().filter(|one| !self.violations.contains(one)));
+        self.violations.extend(new);
+        self.violations.sort_by_key(|one| one.severity);
+        self
+    }
+    /// Returns the warnings that were found with the errors.
+    pub fn warnings(&self) -> impl Iterator<Item = &Violation> {
+        self.violations.iter().filter(|one| one.severity == Severity::Warning)
+    }
+    /// Returns several lines for a terminal: summary, errors, causes, hints.
     #[must_use]
     pub fn render(&self, client: Client) -> String {
         let mut lines = vec![format!("{}: {}", self.code, self.summary.render(client))];
-        for violation in &self.violations {
+        for violation in self.violations.iter().filter(|one| one.severity == Severity::Error) {
             let path = violation.path.render(client.casing());
             lines.push(format!("  {path}{}{}", if path.is_empty() { "" } else { ": " }, violation.render(client)));
         }

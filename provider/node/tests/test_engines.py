@@ -9,6 +9,7 @@ from pathlib import Path
 
 from starburst_node import engines, releases, tables
 from starburst_node.errors import NodeError
+from starburst_node.render import catalogs, properties
 from tests.world import COORDINATOR
 
 
@@ -39,6 +40,13 @@ def engine_comparisons(source: str) -> list[int]:
 
 
 class Engines(unittest.TestCase):
+    def test_delta_lake_gets_its_workarounds_under_both_names(self) -> None:
+        engine = releases.trino(483)
+        texts = [f"connector.name={name}\n" for name in ("delta-lake", "delta_lake")]
+        old, new = (properties.read(catalogs.with_workarounds(engine, text)) for text in texts)
+        self.assertEqual(old, new)
+        self.assertEqual(old["delta.metadata.cache-ttl"], "0s")
+
     def test_distribution_is_detected_from_its_jars(self):
         for jar, expected in [
             ("io.trino_trino-main-483.jar", ("trino", 483, 25, "hkdf")),

@@ -10,12 +10,12 @@ use futures_util::future::try_join_all;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
-use starburst_core::cluster::inputs::marks::shortened;
 use starburst_core::cluster::status;
 use starburst_core::failure::{Client, Message};
 use starburst_core::ports::{CallResult, Price, currency_prefix};
 use starburst_core::stack::diagnosis::call_failure::from_call;
 use starburst_core::template::NODE_USER;
+use starburst_core::text::shortened;
 use starburst_core::time::{Millis, Timestamp};
 use starburst_schema::fields::monitoring::QUERY_LOG_RETENTION_DAYS;
 

@@ -154,9 +154,12 @@ async fn preview(
     let ports = connection.ports(&cancelled, &progress);
     let context = Context::new(ports, &requester, connection.settings()).within(timeout);
     let previewed = cluster::preview(context, prior, inputs, PreviewUse::Shown).await;
-    if let Ok(Previewed { plan, .. }) = &previewed {
-        progress.notes(plan.notes.by_topic());
-        plan.violations.iter().for_each(|warning| progress.warning(render_violation(warning)));
+    match &previewed {
+        Ok(Previewed { plan, .. }) => {
+            progress.notes(plan.notes.by_topic());
+            plan.violations.iter().for_each(|warning| progress.warning(render_violation(warning)));
+        }
+        Err(failure) => failure.warnings().for_each(|warning| progress.warning(render_violation(warning))),
     }
     progress.finish().await;
     Ok(previewed.map_err(|failure| errors::status(&failure))?.outputs)

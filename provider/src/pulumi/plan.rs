@@ -36,7 +36,7 @@ pub async fn diff(provider: &Provider, request: &DiffRequest) -> Result<DiffResp
     }
     let plan = provider.session.plan(Some(&prior), &inputs);
     let replaces = !plan.replace.is_empty() && (is_checked || is_for_dependency);
-    if plan.is_empty() || replaces {
+    if plan.is_empty() {
         // No Update follows that would report these errors.
         guard::offline(&inputs, &plan).map_err(|failure| errors::status(&failure))?;
     }

@@ -8,6 +8,7 @@ use starburst_schema::FIELDS;
 use starburst_schema::fields::network::SUBNET_ID;
 use tonic::Status;
 
+use super::check::render_violation;
 use super::errors;
 use super::provider::Provider;
 
@@ -42,6 +43,9 @@ pub async fn admit(
         }
         Cause::Forced => cluster::preview_forced_replacement(context, prior, inputs).await,
     };
+    for warning in notes.as_ref().err().into_iter().flat_map(Failure::warnings) {
+        new.progress.warning(render_violation(warning));
+    }
     new.progress.finish().await;
     notes.map_err(status)
 }

@@ -89,7 +89,11 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let (previewed, refusals) = match preview(provider, prior.as_ref(), &checked.inputs, &change, options).await {
         // A destroy starts with this plan, and must not need the upgrade. An apply is still refused.
         Err(errors) if change.upgrades_for_repair() && usage != PreviewUse::Again => (None, errors),
-        previewed => (previewed?, Vec::new()),
+        Err(mut found) => {
+            diagnostics::name_stack(&mut found, &checked.inputs, prior.as_ref().map(|prior| prior.id.as_str()));
+            return Err(found);
+        }
+        Ok(previewed) => (previewed, Vec::new()),
     };
     let planner = StatePlanner {
         config: &config,
@@ -108,7 +112,7 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     // Prefer the preview's plan: if operators manage the group's size, only AWS has the counts for a rolling update.
     let mut found =
         warnings::diagnostics(previewed.as_ref().map_or(&change, |previewed| &previewed.plan), prior.is_some());
-    found.extend(refusals.into_iter().map(|error| Diagnostic {
+    found.extend(refusals.into_iter().filter(|one| one.severity() == Severity::Error).map(|error| Diagnostic {
         severity: Severity::Warning.into(),
         summary: format!("An apply would be refused: {}", error.summary),
         ..error
@@ -191,11 +195,12 @@ async fn preview(
     PreviewOptions { timeout, replaces, forced, usage }: PreviewOptions,
 ) -> Result<Option<Previewed>, Diagnostics> {
     let to_diagnostics = |failure: Failure| diagnostics::failure(&failure, &CLUSTER);
-    guard::offline(inputs, change).map_err(to_diagnostics)?;
+    let offline = guard::offline(inputs, change);
     if prior.is_some() && change.is_empty() || provider.session.is_unknown() {
-        return Ok(None);
+        return offline.map(|()| None).map_err(to_diagnostics);
     }
-    let operation = provider.operation(inputs).await.map_err(to_diagnostics)?;
+    let operation =
+        provider.operation(inputs).await.map_err(|failure| to_diagnostics(offline.err().unwrap_or(failure)))?;
     operation.hide_secrets_of(inputs);
     let ports = operation.ports();
     let requester = Requester { replaces, ..provider.requester(inputs) };

@@ -17,15 +17,9 @@ pub fn control(text: &str, lines: bool) -> Option<char> {
     text.chars().find(|c| is_control(c) && !(lines && BREAKS.contains(c)))
 }
 
-/// Starts a dynamic reference, which CloudFormation replaces with a secret or a parameter.
-pub(super) const DYNAMIC_REFERENCE: &str = "{{";
-
 /// Trino trims the names in its files, and splits at commas.
 pub(super) fn is_user_name(text: &str) -> bool {
-    (1..=255).contains(&text.chars().count())
-        && text.trim() == text
-        && !text.contains(',')
-        && !text.contains(DYNAMIC_REFERENCE)
+    (1..=255).contains(&text.chars().count()) && text.trim() == text && !text.contains(',')
 }
 
 fn has_blank(text: &str) -> bool {

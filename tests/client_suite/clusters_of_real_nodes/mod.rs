@@ -23,6 +23,7 @@ mod guards;
 mod handover;
 mod hidden_queries;
 mod https;
+mod json_files;
 mod large;
 mod login;
 mod measured;

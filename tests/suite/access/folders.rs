@@ -45,22 +45,14 @@ fn with_archive(program: Json, key: &str) -> Json {
 async fn each_reserved_line_and_file_is_named_in_a_folder_at_s3() -> Result<()> {
     let mut both = Both::instant().await?;
     let names: Vec<String> = reserved::all().map(|one| one.name.replace('*', "x")).collect();
-    let mut unnamed = Vec::from_iter(names.iter().map(String::as_str));
-    // The first preview refuses some names. Only the second, without those, shows the warnings.
-    for code in ["SB1183", "SB1194"] {
-        let (files, properties): (Vec<&str>, Vec<&str>) =
-            unnamed.iter().copied().partition(|name| name.starts_with("etc/"));
-        let config: String = properties.iter().map(|name| format!("{name}=false\n")).collect();
-        let files = files.into_iter().chain(["etc/config.properties"]);
-        upload(&both, &Vec::from_iter(files.map(|name| (name, config.as_str()))))?;
-        let output = both.previewed(&with_archive(secured(), "etc.zip")).await?;
-        says(&output, &[code])?;
-        if code == "SB1183" {
-            unnamed.retain(|name| !output.contains(&format!("`{name}`")));
-        } else {
-            says(&output, &unnamed)?;
-        }
-    }
+    let (files, properties): (Vec<&str>, Vec<&str>) =
+        names.iter().map(String::as_str).partition(|name| name.starts_with("etc/"));
+    let config: String = properties.iter().map(|name| format!("{name}=false\n")).collect();
+    let files = files.into_iter().chain(["etc/config.properties"]);
+    upload(&both, &Vec::from_iter(files.map(|name| (name, config.as_str()))))?;
+    let output = both.previewed(&with_archive(secured(), "etc.zip")).await?;
+    says(&output, &["SB1183", "SB1194"])?;
+    says(&output, &Vec::from_iter(names.iter().map(String::as_str)))?;
     let output = both.previewed(&with_archive(secured(), "absent.zip")).await?;
     says(&output, &["was not checked for lines that the login overrides"])
 }

@@ -119,7 +119,7 @@ async fn isolated_subnet_reports_unreachable_services() -> Result<()> {
 }
 
 #[tokio::test]
-async fn ways_around_the_login_and_a_superset_without_tables_are_warned_of() -> Result<()> {
+async fn ways_around_the_login_and_a_superset_without_tables_are_reported() -> Result<()> {
     let mut both = Both::instant().await?;
     let all_ports =
         json!([{ "IpProtocol": "tcp", "FromPort": 0, "ToPort": 65535, "IpRanges": [{ "CidrIp": "10.0.0.0/8" }] }]);
@@ -145,7 +145,7 @@ async fn a_file_of_rules_is_read_at_the_preview() -> Result<()> {
     program["stack"]["assetBucket"] = json!(seed::BUCKET);
     let too_large = format!("{{\"tables\": [{}{{}}]}}", "{},".repeat(1 << 19));
     let wrong =
-        [("{\"table\": []}", "use `tables`"), ("tables:", "not a JSON object"), (&too_large, "the limit is 1048576")];
+        [("{\"table\": []}", "use `tables`"), ("tables:", "not valid JSON"), (&too_large, "the limit is 1048576")];
     for (text, words) in wrong {
         std::fs::write(&file, text)?;
         says(&Both::instant().await?.previewed(&program).await?, &["SB1188", words])?;

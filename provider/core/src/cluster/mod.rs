@@ -45,6 +45,6 @@ pub use observe::read::{list, read, stack_status};
 pub use plan::computed_values::{computed_values, is_computed, may_change};
 pub use plan::{plan, plan_with_settings};
 pub use preflight::planned_resources::{PlannedResources, planned_resources};
-pub use validate::check::check;
+pub use validate::check::{check, normal_form};
 pub use validate::settings;
 pub use workers::last_change::{SizeChange, last_size_change};

@@ -9,6 +9,7 @@ pub(crate) mod expected;
 pub(crate) mod impact;
 pub(crate) mod java_flags;
 pub(crate) mod joint_template;
+pub mod json_files;
 pub mod launch_tags;
 pub(crate) mod metadata;
 mod node_constants;

@@ -269,7 +269,7 @@ fn http_client(name: &str) -> Option<usize> {
     name.find(HTTP_CLIENT).filter(|_| name.bytes().all(|byte| byte.is_ascii_graphic()))
 }
 
-fn seconds(text: &str) -> Option<f64> {
+pub(super) fn seconds(text: &str) -> Option<f64> {
     let (number, unit) = split_unit(text.trim());
     Some(amount(number)? * TIME_UNITS.iter().find(|(own, _)| *own == unit)?.1)
 }

@@ -130,8 +130,12 @@ def file(context: Context, name: str, lines: list[str], shares: int = 1) -> str:
 def with_workarounds(engine: Engine, text: str) -> str:
     """Adds the properties against wrong results that a catalog does not set itself."""
     config = properties.read(text)
-    wanted = engine.workarounds(config.get("connector.name", "").strip())
-    missing = {name: value for name, value in wanted.items() if name not in config}
+    written = config.get("connector.name", "").strip()
+    # Trino takes both names in a file. The other rules for catalogs know only the second.
+    connector = "delta_lake" if written == "delta-lake" else written
+    missing = {name: value for name, value in engine.workarounds(connector).items() if name not in config}
+    if connector != written:
+        missing["connector.name"] = connector
     return properties.replaced(text, missing) if missing else text
 
 

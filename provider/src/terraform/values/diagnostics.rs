@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use starburst_core::cluster::Inputs;
-use starburst_core::cluster::inputs::marks::shortened;
 use starburst_core::failure::{Client, Failure, FailureKind, Message, Severity, Violation};
 use starburst_core::path::{Path, Step};
 use starburst_core::stack::arn;
+use starburst_core::text::shortened;
 use starburst_core::value::Value;
 use starburst_schema::naming::snake_case;
 use starburst_schema::terraform::{Attribute, Shape};

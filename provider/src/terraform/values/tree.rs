@@ -2,7 +2,9 @@
 //! Terraform tree contains every attribute, even null ones. The mapping depends on attribute roles, not on field names.
 
 use starburst_core::cluster::inputs::equality::without_absent;
+use starburst_core::cluster::normal_form;
 use starburst_core::cluster::{Inputs, same};
+use starburst_core::failure::Client;
 use starburst_core::path::{Casing, Path};
 use starburst_core::value::{FileSource, FileValue, Value};
 use starburst_schema::fields::stack::TEMPLATE_SECRET_PARAMETERS;
@@ -127,7 +129,9 @@ pub fn is_empty_secret(value: &Value) -> bool {
 /// both here and in [`inputs`], so the stack keeps its value, as after an import.
 #[must_use]
 pub fn prior_inputs(state: &Value, private: &Private, config: Option<&Value>, attributes: &[Attribute]) -> Inputs {
-    let mut prior = inputs(&without_absent(state.clone()), attributes);
+    let written = inputs(&without_absent(state.clone()), attributes);
+    // The state has the program's spelling, and the stack has the normal form.
+    let mut prior = normal_form(Client::Terraform, &written);
     // A collection without entries is unset, as in checked inputs.
     let is_unset = |field: &Field| !field.kept && same(field, state.at(&Path::from(field)), &Value::Null);
     for field in FIELDS.iter().filter(|field| private.is_filled(field) || is_unset(field)) {

@@ -31,15 +31,17 @@ pub async fn preview(
 ) -> Result<Previewed, Failure> {
     let Context { ports, settings, .. } = context;
     let mut plan = plan_with_settings(Some(settings), prior, inputs);
-    guard::offline(inputs, &plan)?;
-    let facts = match prior {
-        None => unless_cancelled(ports, of_create(context, inputs, &mut plan)).await?,
+    // Values from AWS can change the plan, but the apply checks this one first.
+    let offline = plan.clone();
+    let read = match prior {
+        None => unless_cancelled(ports, of_create(context, inputs, &mut plan)).await,
         Some(prior) if !plan.replace.is_empty() => {
-            unless_cancelled(ports, of_replacement(context, prior, inputs, &mut plan)).await?
+            unless_cancelled(ports, of_replacement(context, prior, inputs, &mut plan)).await
         }
-        Some(prior) if plan.touches_stack() => of_update(context, prior, inputs, usage, &mut plan).await?,
-        Some(_) => Facts::default(),
+        Some(prior) if plan.touches_stack() => of_update(context, prior, inputs, usage, &mut plan).await,
+        Some(_) => Ok(Facts::default()),
     };
+    let facts = guard::with_plan(inputs, &offline, read)?;
     plan.notes.add(NoteTopic::Effects, notes::of_older_types(inputs, &facts.newer_types));
     plan.notes.append(custom_template::preview_notes(facts.custom_template.as_ref(), prior, inputs, &plan));
     plan.notes.add(NoteTopic::Restore, facts.restores);
@@ -136,7 +138,8 @@ async fn of_update(
     let stack = facts.live.as_ref().map(|live| &live.stack);
     plan.notes.add(NoteTopic::StackStatus, status_notice::of_update(stack, prior, inputs)?);
     let builder = RequestBuilder { context, prior: Some(prior), inputs, plan, facts: &facts, scaled };
-    Box::pin(of_request(builder, prior, usage)).await?.add_to(plan);
+    let findings = Box::pin(of_request(builder, prior, usage)).await;
+    findings.map_err(|failure| failure.with_findings(facts.warnings.iter().cloned()))?.add_to(plan);
     // When the client repeats the plan, the cost has already been shown.
     if usage == PreviewUse::Shown {
         let members = until_cancelled(ports, group_members::notes(ports, prior, inputs, plan)).await;

@@ -12,10 +12,11 @@ use crate::cluster::api::Prior;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::equality::same;
 use crate::cluster::inputs::parameters::{self, NO_ECHO, secret_arn_of};
-use crate::cluster::inputs::{marks, passwords};
+use crate::cluster::inputs::passwords;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
 use crate::ports::Stack;
+use crate::text::shortened;
 
 /// Returns a note for each unset input that has another value in the stack than in the bundled template.
 #[must_use]
@@ -39,7 +40,7 @@ pub fn changed_defaults(before: &Before, prior: &Prior, inputs: &Inputs) -> Vec<
             return None;
         } else {
             let after = parameters::scalar(&after).map_or("unset".to_owned(), |text| format!("`{text}`"));
-            format!(" changes from `{}` to {after}", marks::shortened(&ours(field, live)))
+            format!(" changes from `{}` to {after}", shortened(&ours(field, live)))
         };
         Some(Message::of(field).text(change).text("; to keep the value, set this input"))
     };

@@ -65,9 +65,11 @@ pub fn offline(inputs: &Inputs, plan: &Plan) -> Result<(), Failure> {
 
 /// Admits a create, and returns what it read from AWS.
 pub(super) async fn create(context: Context<'_>, inputs: &Inputs, plan: &Plan) -> Result<Facts, Failure> {
-    offline(inputs, plan)?;
-    allowed_account(context.ports, context.settings).await?;
-    let facts = preflight(context, None, inputs, plan).await?;
+    let read = async {
+        allowed_account(context.ports, context.settings).await?;
+        preflight(context, None, inputs, plan).await
+    };
+    let facts = with_plan(inputs, plan, read.await)?;
     // If a stack has the name, the create can only succeed as part of a replacement.
     let Some(stack) = &facts.maybe_replaced else { return Ok(facts) };
     let mut before = inputs_of(stack);
@@ -93,8 +95,16 @@ pub(super) async fn update(
     inputs: &Inputs,
     plan: &Plan,
 ) -> Result<Facts, Failure> {
-    offline(inputs, plan)?;
-    preflight(context, Some(prior), inputs, plan).await
+    with_plan(inputs, plan, preflight(context, Some(prior), inputs, plan).await)
+}
+
+/// Reports the violations of the plan together with those of the checks in AWS, so that neither hides the other.
+pub(super) fn with_plan(inputs: &Inputs, plan: &Plan, read: Result<Facts, Failure>) -> Result<Facts, Failure> {
+    match (offline(inputs, plan), read) {
+        (Ok(()), read) => read.map_err(|failure| failure.with_findings(plan.violations.iter().cloned())),
+        (Err(refused), Ok(facts)) => Err(refused.with_findings(facts.warnings)),
+        (Err(refused), Err(failure)) => Err(refused.with_findings(failure.violations)),
+    }
 }
 
 /// Admits a replacement in either order: the old cluster may be deleted, and the new one passes every check whose
@@ -116,9 +126,9 @@ pub(super) async fn replacement(
     }
     let requester = Requester { replaces: Replaces::Only([prior.id.clone()].into()), ..context.requester.clone() };
     match new_cluster(Context { requester: &requester, ..context }, inputs).await {
-        Ok(facts) => refuse(errors).map(|()| facts),
+        Ok(facts) => refuse(errors.into_iter().chain(facts.warnings.clone())).map(|()| facts),
         Err(failure) if errors.is_empty() => Err(failure),
-        Err(failure) => Err(Failure::invalid([errors, failure.violations].concat())),
+        Err(failure) => Err(Failure::invalid(errors).with_findings(failure.violations)),
     }
 }
 
@@ -191,8 +201,8 @@ async fn may_change(context: Context<'_>, prior: &Prior, action: Action) -> Resu
     provisioned_product::refuse(&prior.id, action)
 }
 
-/// Fails with the errors among these violations.
+/// Fails if any of these violations is an error.
 fn refuse(violations: impl IntoIterator<Item = Violation>) -> Result<(), Failure> {
-    let errors: Vec<_> = violations.into_iter().filter(|found| found.severity == Severity::Error).collect();
-    if errors.is_empty() { Ok(()) } else { Err(Failure::invalid(errors)) }
+    let (errors, warnings): (Vec<_>, Vec<_>) = violations.into_iter().partition(|one| one.severity == Severity::Error);
+    if errors.is_empty() { Ok(()) } else { Err(Failure::invalid(errors).with_findings(warnings)) }
 }

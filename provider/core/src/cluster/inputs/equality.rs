@@ -18,35 +18,50 @@ pub fn same(field: &Field, before: &Value, after: &Value) -> bool {
 
 /// Returns the canonical form of a value for comparison.
 fn canonical(field: &Field, value: &Value) -> Value {
+    let each = |entries: BTreeMap<String, Value>, convert: &dyn Fn(&str, Value) -> Value| {
+        Value::Map(entries.into_iter().map(|(key, item)| (key.clone(), convert(&key, item))).collect())
+    };
     match (field.kind, without_absent(value.exposed())) {
+        (Kind::Objects(rows), Value::List(items)) if !items.is_empty() => {
+            Value::List(items.into_iter().map(|item| object(rows, item)).collect())
+        }
         (kind, Value::List(items)) => {
-            let items = items.into_iter().filter(|item| item.as_text() != Some(""));
+            let items = items.into_iter().filter(|item| !is_blank(item));
             let mut items: Vec<Value> = items.map(|item| canonical_item(field, item)).collect();
-            if matches!(kind, Kind::Set) {
+            if matches!(kind, Kind::Set | Kind::Sets) {
                 items.sort_by(|a, b| a.as_text().cmp(&b.as_text()));
                 items.dedup();
             }
             if items.is_empty() { Value::Null } else { Value::List(items) }
         }
         (_, Value::Map(map)) if map.is_empty() => Value::Null,
-        (Kind::Named(_), Value::Map(mut entries)) => {
-            // A form's empty properties are none. The form itself may be empty.
-            for form in entries.values_mut().flat_map(members) {
-                if let Value::Map(fields) = form {
-                    fields.retain(|_, value| !value.as_map().is_some_and(BTreeMap::is_empty));
-                }
-            }
-            Value::Map(entries)
-        }
-        (_, Value::Text(text)) if text.is_empty() => Value::Null,
+        (Kind::Map, Value::Map(entries)) => each(entries, &|_, item| canonical_item(field, item)),
+        (Kind::Sets, Value::Map(entries)) => each(entries, &|_, members| canonical(field, &members)),
+        (Kind::Keyed(rows), Value::Map(entries)) => each(entries, &|_, item| object(rows, item)),
+        (Kind::Named(forms), Value::Map(entries)) => each(entries, &|_, item| match item {
+            Value::Map(written) => each(written, &|name, fields| {
+                object(forms.iter().find(|form| form.name == name).map_or(&[], |form| form.fields), fields)
+            }),
+            other => other,
+        }),
+        (_, text) if is_blank(&text) => Value::Null,
         (_, Value::File(file)) => content(&file),
-        (_, text @ Value::Text(_)) => canonical_item(field, text),
-        (_, other) => other,
+        (_, other) => canonical_item(field, other),
     }
 }
 
-fn members(value: &mut Value) -> Vec<&mut Value> {
-    if let Value::Map(map) = value { map.values_mut().collect() } else { Vec::new() }
+fn is_blank(value: &Value) -> bool {
+    value.as_text().is_some_and(|text| text.trim().is_empty())
+}
+
+/// Returns the canonical form of an object with these fields. It stays an object even if nothing in it is set.
+fn object(rows: &[Field], value: Value) -> Value {
+    let Value::Map(entries) = value else { return value };
+    let convert = |(key, item): (String, Value)| match rows.iter().find(|row| row.path == key) {
+        Some(row) => (key, canonical(row, &item)),
+        None => (key, item),
+    };
+    Value::Map(entries.into_iter().map(convert).filter(|(_, item)| !item.is_null()).collect())
 }
 
 /// Removes the nulls from maps and lists, at any depth. Terraform's state keeps them.

@@ -55,7 +55,10 @@ pub async fn digest_local_paths(files: &dyn LocalFiles, prior: Option<&Inputs>, 
                 &UNREADABLE_FILE,
                 path.clone(),
                 Message::default().path(&path).text(format!(" refers to a local file that cannot be read: {why}")),
-                Message::new("use an s3:// URI, or a path relative to the program's folder"),
+                Message::new(
+                    "use an s3:// URI, or a path relative to the program's folder; if another resource writes the \
+                     file in the same apply, use a path that is unknown until then, such as an output of that resource",
+                ),
             )),
         }
     }

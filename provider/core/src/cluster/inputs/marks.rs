@@ -1,7 +1,7 @@
 //! Tracks values that a program marks as secret in otherwise non-secret inputs. Keeps the marks, and redacts the
 //! values in messages.
 
-use starburst_schema::format::{control, s3_parts};
+use starburst_schema::format::s3_parts;
 use starburst_schema::{FIELDS, Field};
 
 use super::parameters::scalar;
@@ -10,6 +10,7 @@ use crate::failure::Violation;
 use crate::path::{Path, Step};
 use crate::redact;
 pub(crate) use crate::redact::MIN_SECRET_LENGTH;
+use crate::text::shortened;
 use crate::value::Value;
 
 /// A scalar value in an input that the schema does not declare secret.
@@ -121,11 +122,4 @@ pub fn without(secrets: &[String], mut violations: Vec<Violation>) -> Vec<Violat
         violation.instead.hide(&secrets);
     }
     violations
-}
-
-/// Prepares a string for quoting in a message: replaces control characters and truncates it to 60 characters.
-#[must_use]
-pub fn shortened(text: &str) -> String {
-    let text = text.replace(|c: char| control(c.encode_utf8(&mut [0; 4]), false).is_some(), "�");
-    if text.chars().count() <= 60 { text } else { format!("{}…", text.chars().take(60).collect::<String>()) }
 }

@@ -8,6 +8,7 @@ pub(crate) mod check_sql;
 pub(crate) mod connectors;
 pub(crate) mod data_volumes;
 pub(crate) mod diagnosis;
+pub(crate) mod dynamic_references;
 pub mod effective;
 pub(crate) mod engine;
 pub mod equality;

@@ -48,7 +48,7 @@ use starburst_schema::{AffectedBy, Effect, OUTPUTS, Role};
 use super::api::{Change, Harm, NoteTopic, Plan, Prior, Settings};
 use super::workers::owner::{self, Owner, at_size};
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::marks;
+use crate::cluster::inputs::{dynamic_references, marks};
 use crate::failure::{Message, Violation};
 use crate::old_stacks::{self, upgrade};
 use crate::path::Path;
@@ -150,6 +150,9 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.violations.extend(engine::violations(None, inputs, &plan));
     plan.violations.extend(engine::disabled_guards(None, inputs));
     plan.violations.extend(isolation::warning(inputs, &plan));
+    if plan.template.is_bundled() {
+        plan.violations.extend(dynamic_references::violations(inputs));
+    }
     plan.notes.add(NoteTopic::Effects, notes::of_creation(&plan.template));
     plan.notes.add(NoteTopic::Alarms, alarms::note(None, inputs, &plan.template));
     plan.notes.add(NoteTopic::Cache, preload::notes(None, inputs, &plan));
@@ -301,6 +304,9 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     violations.extend(repair::violations(prior, inputs, plan));
     if plan.touches_stack() {
         violations.extend(secrets::violations(Some(prior), inputs, &plan.template));
+    }
+    if plan.touches_stack() && plan.template.is_bundled() {
+        violations.extend(dynamic_references::violations(inputs));
     }
     violations.extend(cache_mode::unnamed(Some(prior), inputs, plan));
     violations.extend(engine::violations(Some(prior), inputs, plan));

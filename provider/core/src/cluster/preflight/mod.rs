@@ -158,7 +158,7 @@ pub async fn preflight(
         .map(|violation| lenient(settings, violation))
         .partition(is_error);
     if !errors.is_empty() {
-        return Err(Failure::invalid(errors));
+        return Err(Failure::invalid(errors).with_findings(read.facts.warnings.into_iter().chain(warnings)));
     }
     let mut facts = read.facts;
     // A stack with another owner was rejected above.

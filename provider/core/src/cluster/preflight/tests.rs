@@ -545,11 +545,11 @@ fn preview_keeps_stable_outputs_known() {
 }
 
 #[test]
-fn a_plan_with_errors_calls_nothing() {
+fn an_error_of_the_plan_comes_with_those_of_preflight() {
     let world = world();
     let after = inputs(&[("stack.preventReplacement", json!(true)), ("stack.template.body", json!("Resources: {}"))]);
-    assert_eq!(violations(run(&world, Some(&prior()), &after)), [(1117, "stack.template".to_owned())]);
-    assert!(world.calls.lock().expect("calls").is_empty());
+    let codes = Vec::from_iter(violations(run(&world, Some(&prior()), &after)).into_iter().map(|(code, _)| code));
+    assert_eq!(codes, [1117, 1159, 1159, 1159, 1159, 1159]);
 }
 
 #[test]

@@ -87,8 +87,6 @@ fn ldap(view: &View<'_>, found: &mut Violations) {
                 "begin with `ldaps://` or `ldap://`"
             } else if field.path == access::LDAP_USER_FILTER.path && !text.contains("{0}") {
                 "contain `{0}`, or all users get the same groups"
-            } else if text.contains("{{") {
-                "not contain `{{`"
             } else {
                 continue;
             };

@@ -17,7 +17,7 @@ pub fn check(request: &CheckRequest<'_>) -> Checked {
     let mut inputs = Inputs::from(validate::normalize(request.requester.client, request.inputs, &mut found));
     if let Some(prior) = request.prior {
         // Terraform's state keeps the user's spelling, even if AWS only accepts a different one.
-        keep_spelling(&validate::normalize(request.requester.client, prior, &mut Violations::default()), &mut inputs);
+        keep_spelling(&normal_form(request.requester.client, prior), &mut inputs);
     }
     // Pulumi would forget omitted groups, and a later empty list could not remove them. Terraform's plan keeps them.
     if let Some(prior) = request.prior.filter(|prior| !prior.texts(&SECURITY_GROUP_IDS).is_empty())
@@ -37,4 +37,10 @@ pub fn check(request: &CheckRequest<'_>) -> Checked {
     // A message can quote a value as it was written, or in its normal form.
     let violations = marks::hidden(request.inputs, marks::hidden(&inputs, found.into_sorted()));
     Checked { inputs, violations }
+}
+
+/// Returns inputs as a check would normalize them, whether or not they are valid.
+#[must_use]
+pub fn normal_form(client: Client, inputs: &Value) -> Inputs {
+    Inputs::from(validate::normalize(client, inputs, &mut Violations::default()))
 }

@@ -54,8 +54,6 @@ fn properties(view: &View<'_>, found: &mut Violations) {
                     )
                 } else if NEED_FOLDER.iter().any(starts_with) {
                     (&SETTING_NOT_USABLE, "this property cannot be set inline", to_folder())
-                } else if value.contains("{{") {
-                    (&SETTING_NOT_USABLE, "CloudFormation reads `{{` as a dynamic reference", to_folder())
                 } else if OF_COORDINATORS.iter().any(starts_with) && field.path != COORDINATOR_PROPERTIES.path {
                     (
                         &SETTING_NOT_USABLE,

@@ -9,10 +9,10 @@ use starburst_schema::format::control;
 use starburst_schema::{Constraint, Field, Form, Format, Kind, Nulls};
 
 use super::violations::Violations;
-use crate::cluster::inputs::marks::shortened;
 use crate::failure::{Message, Severity};
 use crate::nearest::nearest;
 use crate::path::Path;
+use crate::text::shortened;
 use crate::value::{FileSource, FileValue, Value};
 
 /// Returns the normalized value and adds violations to `found`. Invalid values are kept.

@@ -6,6 +6,7 @@ use starburst_schema::{Constraint, Field, PROVIDER_CONFIG, fields};
 
 use super::leaf::normalize;
 use super::violations::Violations;
+use crate::cluster::inputs::equality::same;
 use crate::failure::Client;
 use crate::path::Path;
 use crate::value::Value;
@@ -68,4 +69,28 @@ fn null_passes_every_constraint() {
     for field in all_rows().into_iter().chain(PROVIDER_CONFIG) {
         assert_eq!(messages_for(field, &Json::Null), [""; 0], "{}", field.path);
     }
+}
+
+/// Terraform's state keeps what the program wrote, and each plan compares that with the normal form.
+#[test]
+fn a_value_equals_its_normal_form() {
+    fn padded(value: &Json) -> Json {
+        match value {
+            Json::String(text) => json!(format!(" {text}\u{a0}")),
+            Json::Array(items) => items.iter().rev().map(padded).collect(),
+            Json::Object(entries) => entries.iter().map(|(key, item)| (key.clone(), padded(item))).collect(),
+            other => other.clone(),
+        }
+    }
+    let mut changed = 0;
+    for field in all_rows() {
+        let written = padded(&serde_json::from_str(field.example).expect("an example is JSON"));
+        if messages_for(field, &written).is_empty() {
+            let written = Value::from(&written);
+            let normal = normalize(field, &Path::from(field), &written, &mut Violations::default());
+            assert!(same(field, &written, &normal), "{}", field.path);
+            changed += usize::from(written != normal.exposed());
+        }
+    }
+    assert!(changed > 50, "only {changed} values were normalized");
 }

@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 
 use starburst_schema::codes::input::{
-    ACCESS_NEEDS, ACCESS_UNREACHABLE, RULES_UNREADABLE, SET_TWICE, UNAUTHENTICATED_PORT, UNSUPPORTED_BY_ENGINE,
+    ACCESS_NEEDS, ACCESS_UNREACHABLE, SET_TWICE, UNAUTHENTICATED_PORT, UNSUPPORTED_BY_ENGINE,
 };
 use starburst_schema::fields::{access, alluxio, network, presto};
 use starburst_schema::{Field, Role};
@@ -18,30 +18,12 @@ use crate::cluster::plan::{isolation, rolls};
 use crate::cluster::preflight::case::Case;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
-use crate::nearest::nearest;
 use crate::path::Path;
 use crate::ports::{IngressRule, LocalEntry};
 use crate::template::{ALLUXIO_RPC_PORT, CACHE_PORT, Capability, Engine, METASTORE_PORT};
 
 /// Metastore and Alluxio ports that expose data or names without authentication.
 const WITHOUT_LOGIN: [i64; 6] = [METASTORE_PORT, ALLUXIO_RPC_PORT, 19_999, 29_999, 30_000, CACHE_PORT];
-/// Source: Trino 483, `FileBasedSystemAccessControlRules`.
-const SECTIONS: [&str; 12] = [
-    "authorization",
-    "catalog_session_properties",
-    "catalogs",
-    "functions",
-    "impersonation",
-    "principals",
-    "procedures",
-    "queries",
-    "schemas",
-    "system_information",
-    "system_session_properties",
-    "tables",
-];
-/// Maximum size of the rules file, about five thousand rules. Trino parses the file every two seconds.
-const MAX_RULES_BYTES: usize = 1 << 20;
 
 /// Inputs, with the files and the prefixes of the properties that they set. A folder must not set these too.
 static SET_BY_INPUTS: [(&[&Field], &[&str]); 6] = [
@@ -218,30 +200,4 @@ pub fn folder(path: &Path, inputs: &Inputs, entries: &[LocalEntry], found: &mut 
         found.error(&ACCESS_NEEDS, field, message, Message::new("set ").field(issuer).text(" or ").field(passwords));
     }
     refused
-}
-
-/// Checks the size and structure of an access rules file. Coordinators validate the rest with Trino's own parser.
-pub fn rules_file(content: &[u8], found: &mut Violations) {
-    let mut refuse = |why: String, instead: String| {
-        found.error(&RULES_UNREADABLE, &access::RULES, Message::new(why), Message::new(instead));
-    };
-    if content.len() > MAX_RULES_BYTES {
-        return refuse(
-            format!("the file has {} bytes, but the limit is {MAX_RULES_BYTES}", content.len()),
-            "use groups and patterns".into(),
-        );
-    }
-    let sections: serde_json::Map<String, serde_json::Value> = match serde_json::from_slice(content) {
-        Ok(sections) => sections,
-        Err(error) => return refuse(format!("the file is not a JSON object: {error}"), String::new()),
-    };
-    for (name, rules) in sections {
-        if !SECTIONS.contains(&name.as_str()) {
-            let instead = nearest(&name, SECTIONS).map(|near| format!("use `{near}`")).unwrap_or_default();
-            refuse(format!("Trino's rules have no section {name:?}"), instead);
-        } else if !rules.is_null() && !rules.as_array().is_some_and(|all| all.iter().all(serde_json::Value::is_object))
-        {
-            refuse(format!("the section `{name}` is not a list of objects"), String::new());
-        }
-    }
 }

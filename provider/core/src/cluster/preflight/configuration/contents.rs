@@ -74,10 +74,6 @@ pub fn folder(path: &Path, entries: &[LocalEntry], found: &mut Violations) {
         }
         if entry.name.ends_with(".properties") {
             lines(path, entry, found);
-        } else if entry.name.ends_with(".json")
-            && let Some((message, instead)) = json_problem(entry)
-        {
-            found.warn_at(&CONTENT_NOT_READ, path.clone(), message, instead);
         }
         if entry.name == CONFIG {
             sizes(path, entry, found);
@@ -145,16 +141,6 @@ pub fn is_in_quotes(value: &str) -> bool {
         .iter()
         .fold(value.to_lowercase(), |text, mark| text.replace(&format!("\\u{:04x}", u32::from(*mark)), "'"));
     value.strip_prefix(MARKS).is_some_and(|rest| rest.ends_with(MARKS))
-}
-
-/// Returns why a file is not JSON, and the fix. Editors and web pages replace straight quotation marks.
-pub fn json_problem(entry: &LocalEntry) -> Option<(Message, Message)> {
-    let error = serde_json::from_slice::<serde::de::IgnoredAny>(&entry.content).err()?;
-    let is_typographic = entry.text().contains(['“', '”', '„']);
-    let instead =
-        if is_typographic { "replace its typographic quotation marks with straight ones" } else { "correct it" };
-    let message = Message::new(format!("`{}` is not valid JSON: {error}", entry.name));
-    Some((message, Message::new(instead)))
 }
 
 /// Returns whether a value is a size without its `B`, such as `4G`.

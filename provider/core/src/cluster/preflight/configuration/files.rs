@@ -7,7 +7,7 @@ use starburst_schema::{FIELDS, Kind};
 use super::server_config::effective_settings;
 use super::{
     access, alluxio_reads, aws_catalogs, contents, forbidden, groups_file, ignored_lines, incomplete_catalogs,
-    inline_properties, node_paths, presto_settings, removed, s3_settings, single_machine,
+    inline_properties, json_files, node_paths, presto_settings, removed, s3_settings, single_machine,
 };
 use crate::cluster::preflight::case::Case;
 use crate::cluster::preflight::folders::Folders;
@@ -48,7 +48,7 @@ pub async fn rules(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) ->
                 folder(case, &path, &entries, found);
             }
             Ok(Some(entries)) if field.path == RULES.path => {
-                access::rules_file(entries.first().map_or(&[], |entry| &entry.content), found);
+                entries.iter().for_each(|entry| json_files::of_rules(case, entry, found));
             }
             Ok(Some(entries)) if field.path == GROUPS_FILE.path => {
                 groups_file::rules(entries.first().map_or(&[], |entry| &entry.content), found);
@@ -123,6 +123,7 @@ fn folder_rules(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mu
         single_machine::rules(path, entries, found);
     }
     contents::folder(path, entries, found);
+    json_files::of_folder(case, path, entries, found);
     groups_file::of_folder(case, path, entries, found);
 }
 

@@ -15,6 +15,8 @@ mod identity_providers;
 mod ignored_lines;
 mod incomplete_catalogs;
 mod inline_properties;
+mod jdbc_urls;
+mod json_files;
 mod jvm_options;
 mod known_bugs;
 mod node_paths;

@@ -3,21 +3,20 @@
 
 use std::collections::BTreeSet;
 
-use starburst_schema::codes::input::{CONTENT_NOT_READ, PATH_NOT_ON_NODES};
+use starburst_schema::codes::input::PATH_NOT_ON_NODES;
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::{alluxio, ec2, presto, settings};
 
-use super::contents;
 use super::server_config::{JVM_CONFIG, NODE_PROPERTIES, effective_settings, has_own_image};
 use crate::cluster::inputs::connectors::connectors;
-use crate::cluster::inputs::local_files::{ENGINE_HOME, named_file};
-use crate::cluster::inputs::marks::shortened;
+use crate::cluster::inputs::local_files::ENGINE_HOME;
 use crate::cluster::inputs::properties::PropertyFile;
 use crate::cluster::preflight::case::Case;
 use crate::cluster::validate::Violations;
 use crate::failure::{Message, Severity, Violation};
 use crate::path::Path;
 use crate::ports::LocalEntry;
+use crate::text::shortened;
 
 /// Directories that every node has, and whose content the preview cannot know.
 const ON_NODES: [&str; 10] = [
@@ -54,12 +53,13 @@ const SUFFIXES: [&str; 13] = [
 const EXEMPT: [&str; 3] =
     ["node.data-dir", "hive.temporary-staging-directory-path", "hive.metastore.glue.default-warehouse-dir"];
 const JAVA_OPTIONS: [&str; 3] = ["-Djavax.net.ssl.keyStore", "-Djavax.net.ssl.trustStore", "-Djava.security.krb5.conf"];
-/// Files, each with a property whose path Trino needs to start. Those that end in `config-file` name a JSON file.
-const NEEDED: [(&str, &str); 4] = [
+/// Files, each with a property whose path Trino needs to start.
+const NEEDED: [(&str, &str); 5] = [
     (NODE_PROPERTIES, "plugin.dir"),
     ("etc/access-control.properties", "security.config-file"),
     ("etc/group-provider.properties", "file.group-file"),
     ("etc/resource-groups.properties", "resource-groups.config-file"),
+    ("etc/session-property-config.properties", "session-property-manager.config-file"),
 ];
 
 /// Checks the property files and Java options of a folder.
@@ -76,12 +76,6 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
             for violation in own.into_found() {
                 let severity = if is_fatal { Severity::Error } else { violation.severity };
                 found.push(Violation { severity, ..violation });
-            }
-            if is_fatal
-                && name.ends_with("config-file")
-                && let Some((message, instead)) = named_file(entries, value).and_then(contents::json_problem)
-            {
-                found.error_at(&CONTENT_NOT_READ, path.clone(), message, instead);
             }
         }
     }

@@ -7,12 +7,13 @@ use starburst_schema::{Field, Role};
 
 use super::catalog_names::{self, CONNECTORS};
 use super::server_config::{CONFIG, ServerConfig, Setting, fields_of, has_own_image};
-use super::{contents, heap, jvm_options, other_files, presto_settings, related_properties, text_values, variables};
+use super::{
+    contents, heap, jdbc_urls, jvm_options, other_files, presto_settings, related_properties, text_values, variables,
+};
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::access::{CERTIFICATES, LOGINS};
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::marks::shortened;
 use crate::cluster::preflight::case::Case;
 use crate::cluster::preflight::folders::is_catalog;
 use crate::cluster::validate::Violations;
@@ -21,6 +22,7 @@ use crate::path::Path;
 use crate::ports::Ports;
 use crate::template::property_types::{self, Scope};
 use crate::template::{Engine, releases};
+use crate::text::shortened;
 
 const ROLES: [Role; 2] = [Role::Coordinator, Role::Worker];
 /// A file with more mistakes is some other file.
@@ -199,6 +201,9 @@ fn of_catalogs(case: &Case<'_>, engine: Engine) -> Vec<Violation> {
             if CONNECTORS.contains(&kind) {
                 all.extend(wrong_value(engine, Scope::Catalog, name, &setting, is_certain(&setting.path)));
             }
+            if name == jdbc_urls::PROPERTY {
+                all.extend(jdbc_urls::violation(kind, &setting, is_certain(&setting.path)));
+            }
             if is_new {
                 all.extend(unknown_in_catalog(case, engine, kind, name, &setting));
             }
@@ -215,7 +220,10 @@ fn of_catalog_files(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
     let (engine, is_certain) = (config.engine, config.is_certain && case.is_new(&config.folder));
     let mut all = Vec::new();
     for file in config.files.iter().map(|file| file.name.as_str()).filter(|name| is_catalog(name)) {
-        let lines = config.properties(file);
+        let mut lines = config.properties(file);
+        if let Some(setting) = lines.get_mut(CONNECTOR).filter(|_| engine.trino_release().is_some()) {
+            setting.value = catalog_names::in_file(&setting.value).to_owned();
+        }
         let named = lines.get(CONNECTOR);
         if let Some(setting) = named.filter(|_| is_published(case, engine)) {
             all.extend(of_connector(engine, setting, is_certain && !has_own_image(case)));
@@ -223,6 +231,8 @@ fn of_catalog_files(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
         // Without a connector, the file adds to a catalog that nodes generate.
         let generated = (file == "etc/catalog/hive.properties").then_some("hive");
         let kind = named.map(|setting| setting.value.trim()).or(generated);
+        let url = kind.zip(lines.get(jdbc_urls::PROPERTY));
+        all.extend(url.and_then(|(kind, url)| jdbc_urls::violation(kind, url, is_certain)));
         if kind.is_some_and(|kind| !CONNECTORS.contains(&kind)) {
             continue;
         }

@@ -4,9 +4,9 @@ use starburst_schema::codes::input::SETTING_NOT_USABLE;
 use starburst_schema::fields::presto;
 
 use super::server_config::{CONFIG, ServerConfig, Setting, has_own_image};
-use crate::cluster::inputs::marks::shortened;
 use crate::cluster::preflight::case::Case;
 use crate::failure::{Message, Violation};
+use crate::text::shortened;
 
 /// The variables of the engine's service.
 const NAMES: [&str; 10] =
