@@ -42,7 +42,18 @@ fn on_spot() -> Json {
 }
 
 async fn created(inputs: &Json) -> Result<(Bench, Stored)> {
+    created_after(0, inputs).await
+}
+
+/// Returns the cluster for one of the simulated hours. The second at which its coordinator boots decides how old a metric
+/// is when an alarm reads it, so that differs between the hours.
+async fn created_for_hour(seed: u64, inputs: &Json) -> Result<(Bench, Stored)> {
+    created_after(i64::try_from(seed * 60_000 / HOURS)?, inputs).await
+}
+
+async fn created_after(millis: i64, inputs: &Json) -> Result<(Bench, Stored)> {
     let bench = Bench::new().await?;
+    bench.simulator.advance_to(bench.simulator.now().plus_ms(millis));
     bench.simulator.with(|w| w.durations.instance_boot = BOOT * 1000);
     let stored = bench.create(inputs).await?.map_err(|apply_failure| anyhow!("create: {}", apply_failure.text))?;
     Ok((bench, stored))
@@ -176,8 +187,11 @@ fn hour(bench: &Bench, stack: &str, seed: u64) -> Result<Hour> {
 
 /// Measures the same hour with a conventional policy that targets 60% CPU.
 async fn by_cpu(seed: u64) -> Result<Hour> {
-    let (bench, stored) =
-        created(&with(three_workers(), "/ec2", json!({ "workerCount": 1, "workerScaling": "external" }))).await?;
+    let (bench, stored) = created_for_hour(
+        seed,
+        &with(three_workers(), "/ec2", json!({ "workerCount": 1, "workerScaling": "external" })),
+    )
+    .await?;
     let group = stored.outputs["workerAutoScalingGroupName"].clone();
     let call = |action: &str, params: Json| {
         bench.simulator.call("autoscaling", action, params).map(drop).map_err(|error| anyhow!("{action}: {error:?}"))
@@ -208,7 +222,7 @@ async fn scaling_follows_load_without_failed_queries() -> Result<()> {
     let (mut on_demand, mut spot, mut cpu) = (Vec::new(), Vec::new(), Vec::new());
     for seed in 1..=HOURS {
         for (hours, program) in [(&mut on_demand, elastic()), (&mut spot, on_spot())] {
-            let (bench, stored) = created(&program).await?;
+            let (bench, stored) = created_for_hour(seed, &program).await?;
             hours.push(hour(&bench, &stored.id, seed)?);
         }
         cpu.push(by_cpu(seed).await?);
