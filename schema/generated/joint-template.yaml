@@ -473,7 +473,7 @@ Parameters:
     Type: "String"
   LdapGroupBase:
     Description: >-
-      Base of the search for groups that have the user as a `member`. If unset, Trino reads the user's `memberOf`.
+      Base of the search for groups that have the user as a `member`. It is required for LDAP.
     AllowedPattern: ".*"
     Default: ""
     MaxLength: 200
@@ -1341,7 +1341,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 131172c9988020cacb788424043919888c0774b889fd38e65dcc26680e65d36d && exec bash node.sh boot
+        sha256sum node.sh | grep -q f09b11367f22e4c64666a01029421fb2ffa1c2d6ce5bbefb27ad977ec405060a && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -12187,7 +12187,7 @@ Resources:
         def _add(made, grant):
             catalog, schema, table = patterns(grant["tables"])
             kind = "group" if "group" in grant else "user"
-            who = {kind: literal(grant[kind]), "catalog": catalog}
+            who = {kind: ANY if grant.get("user") == "*" else literal(grant[kind]), "catalog": catalog}
             tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
             if grant["allow"] != "write":
                 made["catalogs"].append({**who, "allow": "read-only"})

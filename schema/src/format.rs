@@ -163,8 +163,8 @@ impl Format {
             }
             Self::Scope => "a scope such as `openid`: at most 100 characters, without spaces, commas or quotes",
             Self::Audience => "an audience such as `api://trino`: at most 255 characters, without spaces or commas",
-            Self::UserName => "a name of at most 255 characters, without commas",
-            Self::LoginName => "a name of at most 255 characters, without commas and colons",
+            Self::UserName => "a name of at most 255 characters, without commas and surrounding spaces",
+            Self::LoginName => "a name of at most 255 characters, without commas, colons and surrounding spaces",
             Self::Tables => "catalog, schema and table, such as `lake.sales.*`",
             Self::DnsName => "a DNS name such as `trino.corp.example`, without scheme and port",
             Self::PrestoDbRelease => {

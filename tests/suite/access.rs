@@ -1,5 +1,6 @@
 //! DNS name, authentication, grants and query log under both clients: previews, and the nodes that updates replace.
 
+mod defaults;
 mod folders;
 mod large;
 mod mistakes;

@@ -37,6 +37,9 @@ fn resource_groups_with_which_trino_would_not_start_are_refused() -> Result<()> 
             let preview = client.preview(&program)?.refused(words)?;
             assert_eq!(preview.text.matches("`etc/queues.json`").count(), 1, "{}", preview.text);
         }
+        let misspelt = "resource-groups.configuration-manager=file\nresource-groups.config_file=etc/queues.json";
+        let (_folder, unnamed) = with_files(&Program::default(), &[("resource-groups.properties", misspelt)])?;
+        client.preview(&unnamed)?.refused("lacks resource-groups.config-file")?;
         // The rules describe Trino 476, and later releases have more keys.
         let (_folder, newer) = with_groups(&RESOURCE_GROUPS.replace("\"user\"", "\"queryText\""))?;
         client.preview(&newer)?.success()?.shows("Trino may refuse")?;
@@ -81,7 +84,8 @@ fn catalog_files_are_judged_as_trino_judges_them() -> Result<()> {
     let ((_good, good), (_wrong, wrong)) = (with_catalogs(&[delta])?, with_catalogs(&[delta, mysql])?);
     let url = json!({ "name": "postgresql", "properties": { "connection-url": "postgres://db/crm" } });
     on_both(|client| {
-        client.preview(&good)?.success()?.lacks("connector")?;
+        let as_input = json!({ "name": "delta-lake", "properties": { "hive.metastore.uri": "thrift://db:9083" } });
+        client.preview(&good.with("catalogs.logs.connector", as_input))?.success()?.lacks("connector")?;
         let preview = client.preview(&wrong.with("catalogs", json!({ "crm": { "connector": url } })))?;
         preview.refused("connection-url names a database")?.shows("is not a JDBC URL")?.lacks("canary").map(drop)
     })

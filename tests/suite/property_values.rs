@@ -244,7 +244,8 @@ fn the_properties_of_a_login_need_its_inputs() -> Result<()> {
     let passwords = cluster()
         .with("presto.https.certificateSecretArn", secret("tls"))
         .with("presto.dns.name", "trino.corp.example")
-        .with("presto.authentication.passwords.dbt.passwordSecretArn", secret("dbt"));
+        .with("presto.authentication.passwords.dbt.passwordSecretArn", secret("dbt"))
+        .with("presto.accessControl.grants", json!([{ "user": "*", "tables": "*.*.*", "allow": "write" }]));
     let without_oidc = passwords.with("presto.coordinatorProperties", mapping("oauth2"));
     let with_oidc = without_oidc.with("presto.authentication.oidc", oidc);
     on_both(|client| {

@@ -35,6 +35,9 @@ async fn a_folder_that_bypasses_the_proxy_is_named_whenever_coordinators_are_rep
     ] {
         let (_folder, program) = with_folder(&[("config.properties", line)])?;
         let program = with(program, "/presto/https/certificateSecretArn", json!(secret));
+        let grants =
+            line.contains("authentication").then(|| json!([{ "user": "*", "tables": "*.*.*", "allow": "write" }]));
+        let program = with(program, "/presto/accessControl/grants", json!(grants));
         let mut both = Both::instant().await?;
         assert_eq!(both.previewed(&program).await?.contains("SB1198"), warns, "{line}");
         both.apply(&program).await?;

@@ -160,6 +160,12 @@ class HandWrittenLists(OnCoordinator):
         changes = [{"allow": "none"}, {"allow": "WRITE"}, {"group": "g"}, {"columns": "id"}, {"user": 1}]
         self.assert_rejected("grants", "presto.accessControl.grants", [{}, *([grant | one] for one in changes)])
 
+    def test_only_a_user_can_be_a_wildcard(self) -> None:
+        listed = [{kind: "*", "tables": "hr.*.*", "allow": "read"} for kind in ("user", "group")]
+        self.files.take(replace(LISTED, grants=json.dumps(listed)))
+        rules = [rule for rule in json.loads(login.RULES.read_text())["tables"] if rule["catalog"] == "hr"]
+        self.assertEqual([(rule.get("user"), rule.get("group")) for rule in rules], [(".*", None), (None, r"\*")])
+
     def test_groups(self) -> None:
         members = ["ada", {"ada": False}, ["ada,eve"], ["ada\nadmins:eve"], [1], None]
         self.assert_rejected(

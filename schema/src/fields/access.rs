@@ -161,13 +161,13 @@ pub static LDAP_GROUP_BASE_DN: Field = Field::new("presto.accessControl.ldap.gro
     .constraints(&[Constraint::Length(1, 200)])
     .node_setting("ldap_groups", COORDINATORS)
     .parameter(Parameter::text("LdapGroupBase"))
-    .doc("Base of the search for groups that have the user as a `member`. If unset, Trino reads the user's `memberOf`.")
+    .doc("Base of the search for groups that have the user as a `member`. It is required for LDAP.")
     .example("\"ou=groups,dc=corp\"");
 
 const GRANT: &[Field] = &[
     Field::new("user", Kind::Text)
         .constraints(&[Constraint::Form(Format::UserName)])
-        .doc("The user to grant access to. Set either a user or a group.")
+        .doc("The user to grant access to, or `*` for all who log in. Set either a user or a group.")
         .example("\"dbt\""),
     Field::new("group", Kind::Text)
         .constraints(&[Constraint::Form(Format::LoginName)])
@@ -195,7 +195,7 @@ pub static GRANTS: Field = Field::new("presto.accessControl.grants", Kind::Objec
     .parameter(Parameter::text("Grants").encoding(ParameterEncoding::Json))
     .doc(
         "Read or write access to tables. Everything else is denied, and users see only their own queries. If unset, \
-         every authenticated user can read and write everything, unless rules are set.",
+         a login needs rules instead.",
     )
     .example("[{\"group\": \"analysts\", \"tables\": \"lake.sales.*\", \"allow\": \"read\"}]");
 

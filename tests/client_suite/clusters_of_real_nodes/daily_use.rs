@@ -29,7 +29,10 @@ fn query_limits_and_daily_commands_work() -> Result<()> {
         let pem = json!({ "crt": secured.certificate.certificate, "key": secured.certificate.key });
         secured.presto["https"] = json!({ "certificateSecretArn": secured.secret("as-json", &pem.to_string())? });
         secured.presto["authentication"].as_object_mut().context("a login")?.remove("oidc");
-        secured.presto["accessControl"] = json!({ "groups": { "b.i": ["ben", "a.b"] } });
+        // Unlike grants, these rules show everybody's queries.
+        let rules = secured.folder.join("rules.json");
+        std::fs::write(&rules, "{}")?;
+        secured.presto["accessControl"] = json!({ "groups": { "b.i": ["ben", "a.b"] }, "rules": rules });
         secured.presto["properties"] = json!({ "sql.default-catalog": "lake", "sql.default-schema": "tiny" });
         secured.presto["coordinatorProperties"] = json!({ "sql.default-catalog": "bench" });
         let queues = json!([{ "group": "b.i", "maxRunning": 1, "maxQueued": 1 }, { "maxRunning": 2 }]);

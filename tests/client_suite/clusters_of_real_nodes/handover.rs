@@ -119,6 +119,7 @@ fn one_coordinator_restarts_and_gets_client_certificates() -> Result<()> {
 fn client_certificates_work(secured: &mut Secured) -> Result<()> {
     secured.configure("http-server.authentication.type=CERTIFICATE\nhttp-server.https.truststore.path=etc/ca.pem\n")?;
     std::fs::write(secured.folder.join("coordinator/etc/ca.pem"), &secured.authority.pem)?;
+    secured.presto["accessControl"] = json!({ "grants": [{ "user": "*", "tables": "*.*.*", "allow": "read" }] });
     secured.write()?;
     let output = secured.cluster.command(PREVIEW, &mut |_| {})?.text();
     ensure!(output.contains("SB1198"), "{output}");

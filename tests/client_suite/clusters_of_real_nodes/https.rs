@@ -30,6 +30,10 @@ fn password_login_over_tls_passes_health_checks() -> Result<()> {
         let made = rcgen::generate_simple_self_signed(names).context("a certificate")?;
         let pem = made.cert.pem() + &made.signing_key.serialize_pem();
         cluster.set("presto.https.certificateSecretArn", super::catalogs::secret(&cluster, "tls", &pem)?)?;
+        cluster.set(
+            "presto.accessControl.grants",
+            serde_json::json!([{ "user": "*", "tables": "*.*.*", "allow": "write" }]),
+        )?;
         cluster.act(real_clients::pulumi::UP)?;
         let url = cluster.coordinator()?;
         ensure!(url.starts_with("https://") && url.ends_with(":8443"), "the cluster's URL is {url}");

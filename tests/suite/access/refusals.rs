@@ -11,7 +11,7 @@ use starburst_tests::support::with;
 
 use super::{UPDATED, made, secret, secured};
 use crate::parity::both::{Both, Outcome};
-use crate::preview_warnings::says;
+use crate::preview_warnings::{says, with_folder};
 use crate::rolling::world::planned;
 
 const UNCHANGED: Outcome = Outcome::Done(Action::NoOp);
@@ -239,7 +239,10 @@ async fn an_edited_list_is_drift_and_the_next_update_restores_it() -> Result<()>
 #[tokio::test]
 async fn no_grants_writes_an_explicit_unrestricted_flag() -> Result<()> {
     let mut both = made(&secured()).await?;
-    let open = with(secured(), "/presto/accessControl/grants", Json::Null);
+    let (_folder, of_folder) = with_folder(&[("access-control.properties", "access-control.name=read-only")])?;
+    let mut open = with(secured(), "/presto/accessControl/grants", Json::Null);
+    open["presto"]["coordinatorConfiguration"] = of_folder["presto"]["coordinatorConfiguration"].clone();
+    open["stack"] = of_folder["stack"].clone();
     for (program, line) in [(open, "unrestricted=yes"), (secured(), "unrestricted=no")] {
         assert_eq!(both.apply(&program).await?, UPDATED);
         says(&list(&both.pulumi.simulator, "AccessList")?.1, &[line])?;

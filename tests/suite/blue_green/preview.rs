@@ -96,6 +96,9 @@ async fn an_unchecked_switch_gets_a_warning() -> Result<()> {
         (("resource-groups.properties", "resource-groups.configuration-manager=db"), 1, true),
     ] {
         let (_folder, program) = with_folder(&[file])?;
+        let grants =
+            file.1.contains("authentication").then(|| json!([{ "user": "*", "tables": "*.*.*", "allow": "write" }]));
+        let program = with(program, "/presto/accessControl/grants", json!(grants));
         let program = with(program, "/presto/https/certificateSecretArn", json!(secret));
         let before = with(with(program, "/presto/version", json!(476)), "/ec2/workerCount", json!(workers));
         let shown = preview(&before, &with(upgraded(&before, 483), "/presto/checks", json!([]))).await?;

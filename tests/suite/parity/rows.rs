@@ -45,7 +45,8 @@ const LOGIN: &str = r#"{ "presto": {
     "authentication": { "oidc": {
         "issuer": "https://login.corp.example", "clientId": "trino",
         "clientSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:oidc-AbCdEf"
-    } }
+    } },
+    "accessControl": { "grants": [{ "user": "*", "tables": "*.*.*", "allow": "read" }] }
 } }"#;
 /// A certificate, password authentication and a rules file.
 const RULES: &str = r#"{ "presto": {
@@ -61,8 +62,8 @@ const LDAP: &str = r#"{ "presto": {
     "authentication": { "passwords": {
         "dbt": { "passwordSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:dbt-AbCdEf" }
     } },
-    "accessControl": { "ldap": {
-        "url": "ldaps://ldap.corp.example", "bindDn": "cn=trino", "userBaseDn": "ou=people",
+    "accessControl": { "grants": [{ "user": "*", "tables": "*.*.*", "allow": "read" }], "ldap": {
+        "url": "ldaps://ldap.corp.example", "bindDn": "cn=trino", "userBaseDn": "ou=people", "groupBaseDn": "ou=groups",
         "passwordSecretArn": "arn:aws:secretsmanager:us-east-1:123456789012:secret:ldap-AbCdEf"
     } }
 } }"#;
@@ -181,7 +182,7 @@ pub static ROWS: &[Row] = &[
         r#"[{"user": "ben", "tables": "*.*.*", "allow": "write"}, {"user": "ada", "tables": "system.*.*", "allow": "read"}]"#,
     )
     .with(LOGIN),
-    Row::new("presto.accessControl.rules", r#""s3://analytics-data/a.json""#, r#""s3://analytics-data/b.json""#).with(LOGIN),
+    Row::new("presto.accessControl.rules", r#""s3://analytics-data/a.json""#, r#""s3://analytics-data/b.json""#).with(RULES),
     Row::new("presto.accessControl.rulesSha256", SUM, OTHER_SUM).with(RULES),
     Row::new("presto.internalTls", "true", "false").with(LOGIN),
     Row::new("presto.allowExternalAccessOnHttp", "true", "false")

@@ -294,7 +294,7 @@ variable "groups" {
 
 variable "grants" {
   type        = any
-  description = "List of grants, as in the provider's presto.access_control.grants; all else is denied. Null: everyone who logs in may read and write all."
+  description = "List of grants, as in the provider's presto.access_control.grants; all else is denied. A login needs it. The user * stands for all who log in."
   default     = null
 }
 

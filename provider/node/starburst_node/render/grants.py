@@ -86,7 +86,7 @@ def rules(grants: Iterable[Mapping[str, str]]) -> Rules:
 def _add(made: Rules, grant: Mapping[str, str]) -> None:
     catalog, schema, table = patterns(grant["tables"])
     kind = "group" if "group" in grant else "user"
-    who = {kind: literal(grant[kind]), "catalog": catalog}
+    who = {kind: ANY if grant.get("user") == "*" else literal(grant[kind]), "catalog": catalog}
     tables = {**who, "schema": schema, "table": rf"{table}(\$({'|'.join(METADATA_TABLES)}))?"}
     if grant["allow"] != "write":
         made["catalogs"].append({**who, "allow": "read-only"})

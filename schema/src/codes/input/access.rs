@@ -7,7 +7,8 @@ pub static ACCESS_NEEDS: Code = Code::new(
     1182,
     "a security input needs another input",
     "Trino authenticates users only over HTTPS. Grants need authentication, because otherwise anyone can choose any \
-     user name. OpenID Connect and TLS between nodes need a DNS name.",
+     user name. A login needs grants or rules, because otherwise its users may do everything. OpenID Connect and TLS \
+     between nodes need a DNS name.",
     "Set the input that the message names.",
 );
 
@@ -59,8 +60,7 @@ pub static UNAUTHENTICATED_PORT: Code = Code::new(
 pub static RULES_UNREADABLE: Code = Code::new(
     1188,
     "the access rules file is invalid",
-    "The file must be a JSON object with the sections of Trino's system access control, such as `catalogs` and \
-     `tables`.",
+    "The file must have the sections and keys of Trino's system access control, such as `catalogs` and `tables`.",
     "Correct the file.",
 );
 

@@ -31,8 +31,8 @@ pub static EMPTY_SCRIPT: Code = Code::new(
 pub static CONTENT_NOT_READ: Code = Code::new(
     1103,
     "a local file contains something that nodes cannot read",
-    "The provider checks files before it uploads them. With a script that bash cannot parse, or a size without a unit \
-     that Trino knows, new nodes would not start.",
+    "The provider checks files before it uploads them. With a script that bash cannot parse, a size without a unit, \
+     or a JSON file that Trino refuses, new nodes would not start.",
     "Correct the line that the message names.",
 );
 

@@ -11,6 +11,8 @@ use super::passwords;
 use crate::path::Path;
 use crate::value::Value;
 
+/// The user of a grant for all who log in.
+pub const ANY_USER: &str = "*";
 /// The sources of a certificate.
 pub static CERTIFICATES: [&Field; 2] = [&presto::HTTPS_CERTIFICATE_SECRET_ARN, &presto::HTTPS_CERTIFICATE_ARN];
 /// The inputs that enable authentication.
@@ -148,7 +150,7 @@ fn text<'a>(object: &'a Value, key: &str) -> Option<&'a str> {
 pub fn has_grant(inputs: &Inputs, user: &str) -> bool {
     let groups = groups(inputs);
     grants(inputs).filter_map(|grant| grant.grantee()).any(|grantee| match grantee {
-        Grantee::User(name) => name == user,
+        Grantee::User(name) => name == user || name == ANY_USER,
         Grantee::Group(name) => groups.get(name).is_some_and(|members| members.contains(user)),
     })
 }

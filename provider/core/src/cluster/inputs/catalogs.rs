@@ -10,6 +10,7 @@ use starburst_schema::fields::catalogs::{ANY, CATALOGS};
 use starburst_schema::fields::hive_metastore;
 use starburst_schema::format::host_and_port;
 
+use super::connectors::loaded_name;
 use super::connectors::{Connector, connectors};
 use super::effective::Inputs;
 use super::passwords;
@@ -130,7 +131,7 @@ impl Connector<'_> {
         let property = |name: &str, value: String| Line::Property(name.to_owned(), value);
         let name = match self.form {
             "delta" => "delta_lake".to_owned(),
-            ANY => self.text("name"),
+            ANY => loaded_name(&self.text("name")).to_owned(),
             other => other.to_owned(),
         };
         let mut lines = vec![property("connector.name", name)];

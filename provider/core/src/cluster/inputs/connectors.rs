@@ -35,3 +35,10 @@ pub fn connectors(catalogs: &Value) -> Vec<Connector<'_>> {
     });
     each.collect()
 }
+
+/// Returns the name under which Trino loads a connector. In a catalog's file, it reads a hyphen as an underscore.
+/// Source: Trino, `FileCatalogStore`.
+#[must_use]
+pub fn loaded_name(name: &str) -> &str {
+    if name.trim() == "delta-lake" { "delta_lake" } else { name }
+}

@@ -15,7 +15,7 @@ pub fn violations(inputs: &Value) -> Vec<Violation> {
     let mut paths = Vec::new();
     search(inputs, &Path::root(), &mut paths);
     let refuse = |path| {
-        let message = format!("CloudFormation would read `{START}` as a dynamic reference, and replace it");
+        let message = "this has a dynamic reference in double braces, which CloudFormation would replace";
         Violation::error(&BAD_FORM, path, Message::new(message), Message::new("name a secret by its ARN instead"))
     };
     paths.into_iter().map(refuse).collect()

@@ -9,7 +9,7 @@ use super::access_summary::{self, EVERY_USER, MAX_LINES, MEMBER, PASSWORD, Right
 use super::rolls;
 use crate::cluster::api::{Harm, NoteTopic, Notes};
 use crate::cluster::inputs::access::{
-    CONTROLS, EXTERNAL_GROUPS, Grantee, LOGINS, grants, groups, has_login, has_rules, password_users,
+    ANY_USER, CONTROLS, EXTERNAL_GROUPS, Grantee, LOGINS, grants, groups, has_login, has_rules, password_users,
 };
 use crate::cluster::inputs::cache::is_embedded;
 use crate::cluster::inputs::connectors::connectors;
@@ -146,6 +146,7 @@ fn rights(inputs: &Inputs, shown: &[&Field]) -> BTreeSet<Right> {
     }
     for grant in grants(inputs).filter(|_| is_shown(&access::GRANTS)) {
         if let (Some(who), Some(allow), Some(tables)) = (grant.grantee(), grant.text("allow"), grant.text("tables")) {
+            let who = if who == Grantee::User(ANY_USER) { EVERY_USER.to_owned() } else { who.to_string() };
             add(&who, format!("{allow} {}", tables.to_lowercase()));
         }
     }

@@ -21,6 +21,7 @@ mod limits;
 pub(crate) mod losses;
 pub(crate) mod notes;
 mod old_permissions;
+pub(crate) mod open_networks;
 mod pending;
 #[cfg(test)]
 pub(crate) mod plan_tests;
@@ -126,6 +127,7 @@ fn update(changes: impl Fn(&Inputs) -> Vec<Change>, prior: &Prior, inputs: &Inpu
     if plan.replace.is_empty() {
         plan.violations.extend(upgrade::other_pin(inputs, &plan.template, cause.as_ref()));
         plan.upgrade_cause = cause;
+        plan.violations.extend(open_networks::violations(inputs, &plan));
         plan.violations.extend(Vec::from_iter(old_stacks::notes::missing_inputs(prior, inputs, &plan)));
         plan.notes.append(old_stacks::notes::of_upgrade(prior, inputs, &plan));
     }
@@ -150,6 +152,7 @@ fn creation(inputs: &Inputs) -> Plan {
     plan.violations.extend(engine::violations(None, inputs, &plan));
     plan.violations.extend(engine::disabled_guards(None, inputs));
     plan.violations.extend(isolation::warning(inputs, &plan));
+    plan.violations.extend(open_networks::violations(inputs, &plan));
     if plan.template.is_bundled() {
         plan.violations.extend(dynamic_references::violations(inputs));
     }

@@ -69,6 +69,7 @@ pub async fn preflight(
     let has_other_endpoints = is_upgrade && endpoints::differ_by_version(inputs);
     let scope = Scope {
         network: scope.network || has_other_endpoints,
+        groups: scope.groups || is_upgrade || plan.changes_engine,
         mount: scope.mount || is_upgrade,
         assets: scope.assets || is_upgrade,
         types: scope.types

@@ -93,7 +93,17 @@ impl Scope {
                 // Without the routes, an unnecessary endpoint would be created.
                 || any(sources(DerivedParameter::VpcEndpoints))
                 || any(&[&packages::MIRROR_URI, &ec2::WORKER_COUNT, &ec2::HA_COORDINATOR_COUNT, &superset::ENABLED, &access::OIDC_ISSUER]),
-            groups: any(&[&network::SECURITY_GROUP_IDS, &access::OIDC_ISSUER, &access::PASSWORDS]),
+            // These decide whether there is a login, and which ports have none.
+            groups: any(&[
+                &network::SECURITY_GROUP_IDS,
+                &access::OIDC_ISSUER,
+                &access::PASSWORDS,
+                &presto::COORDINATOR_CONFIGURATION,
+                &presto::COORDINATOR_CONFIGURATION_SHA256,
+                &presto::HTTP_PORT,
+                &alluxio::MODE,
+                &hive_metastore::TYPE,
+            ]),
             key: any(&[&ec2::KEY_NAME]),
             types: images,
             small_types: any(&[&hive_metastore::TYPE, &ec2::COORDINATOR_INSTANCE_TYPE]),

@@ -239,30 +239,6 @@ pub static ROWS: &[Row] = &[
         r#"presto.externalAccessCidrs"#,
     ),
     row(
-        "open to everyone",
-        r##"{"presto":{"allowExternalAccessOnHttp":true,"externalAccessCidrs":["0.0.0.0/0"]}}"##,
-        1023,
-        r#"presto.externalAccessCidrs"#,
-    ),
-    row(
-        "open to everyone, with HTTPS and a configuration",
-        r##"{"presto":{"allowExternalAccessOnHttp":true,"externalAccessCidrs":["0.0.0.0/0"],"coordinatorConfiguration":"s3://b/c.zip","https":{"certificateSecretArn":"arn:aws:secretsmanager:eu-central-1:123456789012:secret:tls-AbCdEf"}}}"##,
-        1023,
-        r#"presto.externalAccessCidrs"#,
-    ),
-    row(
-        "Alluxio open to everyone",
-        r##"{"alluxio":{"externalAccessCidrs":["0.0.0.0/0"]}}"##,
-        1023,
-        r#"alluxio.externalAccessCidrs"#,
-    ),
-    row(
-        "Superset open to everyone",
-        r##"{"superset":{"externalAccessCidrs":["0.0.0.0/0"]}}"##,
-        1023,
-        r#"superset.externalAccessCidrs"#,
-    ),
-    row(
         "Alluxio open to a network of IPv6",
         r##"{"alluxio":{"externalAccessCidrs":["2001:db8::/32"]}}"##,
         1026,

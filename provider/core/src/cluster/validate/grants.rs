@@ -10,7 +10,7 @@ use starburst_schema::format::parse_tables;
 
 use super::{Rule, View, Violations};
 use crate::cluster::inputs::access::{
-    Grantee, grants, groups, has_external_groups, has_grant, has_login, password_users,
+    ANY_USER, Grantee, grants, groups, has_external_groups, has_grant, has_login, password_users,
 };
 use crate::cluster::inputs::cache::preloads;
 use crate::cluster::inputs::limits::queues;
@@ -84,6 +84,7 @@ fn users_exist(view: &View<'_>, found: &mut Violations) {
     users.extend((view.flag(&superset::ENABLED) != Some(false)).then_some(SUPERSET_USER));
     users.extend((preloads(view) || view.is_written(&CHECKS)).then_some(NODE_USER));
     let of_grants = grants(view).filter_map(|grant| Some((grant.path("user"), grant.text("user")?)));
+    let of_grants = of_grants.filter(|(_, user)| *user != ANY_USER);
     let members = groups(view).into_iter().flat_map(|(group, members)| {
         members.into_iter().map(move |member| (Path::from(&access::GROUPS).key(group), member))
     });

@@ -3,18 +3,17 @@
 use starburst_schema::Field;
 use starburst_schema::codes::input::{
     ACCESS_WITHOUT_NETWORKS, HTTPS_WITHOUT_CERTIFICATE, LICENCE_UNUSED, NETWORK_NOT_IPV4, NETWORKS_UNUSED,
-    OPEN_TO_EVERYONE, PORTS_COLLIDE,
+    PORTS_COLLIDE,
 };
 use starburst_schema::fields::{alluxio, presto, superset};
 
 use super::{Rule, View, Violations};
-use crate::cluster::inputs::access::{CERTIFICATES, has_https, has_login};
+use crate::cluster::inputs::access::{CERTIFICATES, has_https};
 use crate::failure::Message;
 use crate::path::Path;
 use crate::template::{ALLUXIO_JOURNAL_PORT, ALLUXIO_RPC_PORT, CACHE_PORT};
 
-pub static RULES: &[Rule] =
-    &[ports, https, access_without_networks, networks_unused, ipv4_only, open_to_everyone, license];
+pub static RULES: &[Rule] = &[ports, https, access_without_networks, networks_unused, ipv4_only, license];
 
 /// Ports that Alluxio and SSH use on the same nodes. Source: Alluxio, requirements.
 const RESERVED_PORTS: &[i64] = &[
@@ -102,29 +101,6 @@ fn ipv4_only(view: &View<'_>, found: &mut Violations) {
 }
 
 /// Warns about a `/0` network regardless of other inputs, because the provider cannot see what else protects the port.
-/// Networks that have no effect are reported by `networks_unused`.
-fn open_to_everyone(view: &View<'_>, found: &mut Violations) {
-    for field in NETWORKS {
-        let unused = field.path == presto::EXTERNAL_ACCESS_CIDRS.path
-            && view.flag(&presto::ALLOW_EXTERNAL_ACCESS_ON_HTTP) == Some(false);
-        let networks = view.all_texts(field).unwrap_or_default();
-        if unused || !networks.iter().any(|network| network.ends_with("/0")) {
-            continue;
-        }
-        let guard = if field.path == presto::EXTERNAL_ACCESS_CIDRS.path && !has_login(view) {
-            Message::new("use smaller networks, and require a login with ").path(&Path::field("presto.authentication"))
-        } else {
-            Message::new("use smaller networks")
-        };
-        let message = Message::new(if field.path == alluxio::EXTERNAL_ACCESS_CIDRS.path {
-            "all addresses may connect, and Alluxio has no authentication"
-        } else {
-            "all addresses may connect"
-        });
-        found.warn(&OPEN_TO_EVERYONE, field, message, guard);
-    }
-}
-
 fn license(view: &View<'_>, found: &mut Violations) {
     if view.known(&presto::LICENSE_URI) && view.is_absent(&presto::PACKAGE_URI) {
         let message = Message::new("the default package needs no license");

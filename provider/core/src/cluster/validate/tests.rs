@@ -124,7 +124,7 @@ fn single_mistake_reports_one_error() {
 
 #[test]
 fn every_offline_code_has_a_test() {
-    let elsewhere = [1002, 1008, 1012, 1069, 1076, 1116, 1117, 1119, 1127];
+    let elsewhere = [1002, 1008, 1012, 1023, 1069, 1076, 1116, 1117, 1119, 1127];
     for code in starburst_schema::codes::input::CODES.iter().filter(|code| code.number < 1130) {
         let by_preflight = matches!(code.number, 1090 | 1091 | 1101 | 1102 | 1103);
         let tested = ROWS.iter().any(|row| row.code == code.number) || elsewhere.contains(&code.number);

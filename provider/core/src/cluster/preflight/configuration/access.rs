@@ -19,11 +19,8 @@ use crate::cluster::preflight::case::Case;
 use crate::cluster::validate::Violations;
 use crate::failure::Message;
 use crate::path::Path;
-use crate::ports::{IngressRule, LocalEntry};
-use crate::template::{ALLUXIO_RPC_PORT, CACHE_PORT, Capability, Engine, METASTORE_PORT};
-
-/// Metastore and Alluxio ports that expose data or names without authentication.
-const WITHOUT_LOGIN: [i64; 6] = [METASTORE_PORT, ALLUXIO_RPC_PORT, 19_999, 29_999, 30_000, CACHE_PORT];
+use crate::ports::LocalEntry;
+use crate::template::{Capability, Engine, METASTORE_PORT};
 
 /// Inputs, with the files and the prefixes of the properties that they set. A folder must not set these too.
 static SET_BY_INPUTS: [(&[&Field], &[&str]); 6] = [
@@ -62,7 +59,6 @@ pub fn rules(case: &Case<'_>, found: &mut Violations) {
             Message::new("use ").field(&access::GROUPS_FILE),
         );
     }
-    security_groups(case, found);
     alluxio_ports(case.inputs, found);
     metastore_port(case, found);
     if case.read.facts.has_internet_access(case.inputs) == Some(false) {
@@ -78,23 +74,6 @@ fn internal_tls(case: &Case<'_>, found: &mut Violations) {
         let message = Message::new(format!("workers of Trino {release} cannot register over TLS"));
         let instead = Message::new("use 479 or later in ").field(&presto::VERSION);
         found.error(&UNSUPPORTED_BY_ENGINE, &presto::INTERNAL_TLS, message, instead);
-    }
-}
-
-fn security_groups(case: &Case<'_>, found: &mut Violations) {
-    let opens = |rule: &&IngressRule| {
-        let ports = rule.from_port.unwrap_or(0)..=rule.to_port.unwrap_or(i64::MAX);
-        rule.protocol == "-1"
-            || matches!(rule.protocol.as_str(), "tcp" | "6") && WITHOUT_LOGIN.iter().any(|port| ports.contains(port))
-    };
-    for group in case.read.groups.iter().flatten().filter(|_| has_login(case.inputs)) {
-        let sources: Vec<&str> = group.ingress.iter().filter(opens).map(|rule| rule.source.as_str()).collect();
-        if !sources.is_empty() {
-            let message =
-                format!("{} lets {} reach Alluxio or the metastore, which have no login", group.id, sources.join(", "));
-            let instead = Message::new("limit its rules to the ports that clients need, or use a group without rules");
-            found.warn(&UNAUTHENTICATED_PORT, &network::SECURITY_GROUP_IDS, Message::new(message), instead);
-        }
     }
 }
 

@@ -14,12 +14,6 @@ pub const CONNECTORS: [&str; 7] = ["hive", "hive-hadoop2", "iceberg", "delta", "
 const OF_HADOOP: [&str; 8] =
     ["hive.azure.", "hive.config.", "hive.cos.", "hive.dfs", "hive.fs.", "hive.gcs.", "hive.hdfs.", "hive.s3."];
 
-/// Returns the connector that Trino loads for a name in a catalog's file, where it reads a hyphen as an underscore.
-/// Source: Trino, `FileCatalogStore`.
-pub fn in_file(name: &str) -> &str {
-    if name.trim() == "delta-lake" { "delta_lake" } else { name }
-}
-
 /// Finds a misspelling of one of the [`CONNECTORS`]. Any other name may be that of another connector.
 pub fn of_connector(engine: Engine, setting: &Setting, is_certain: bool) -> Option<Violation> {
     let name = setting.value.trim();

@@ -30,7 +30,7 @@ struct Use {
 }
 
 pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &mut Violations) {
-    let mut uses = uses(case, path, entries);
+    let mut uses = uses(case, path, entries, found);
     for entry in entries {
         let used = uses.remove(entry.name.as_str());
         if used.is_some() || entry.name.ends_with(".json") {
@@ -51,29 +51,47 @@ pub fn of_rules(case: &Case<'_>, entry: &LocalEntry, found: &mut Violations) {
     file.check(entry, Some(Use { kind: JsonFile::SystemRules, pointer: String::new(), is_certain: true }), found);
 }
 
-/// Returns the files that a folder's properties make Trino read at its start, by name.
-fn uses<'a>(case: &Case<'_>, path: &Path, entries: &'a [LocalEntry]) -> BTreeMap<&'a str, Use> {
+/// Returns the files that a folder's properties make Trino read at its start, by name. Reports a plugin that needs such
+/// a file and names none.
+fn uses<'a>(case: &Case<'_>, path: &Path, entries: &'a [LocalEntry], found: &mut Violations) -> BTreeMap<&'a str, Use> {
     let is_certain = case.inputs.is_absent(&presto::PACKAGE_URI) && !case.has_script() && !has_own_image(case);
     let listed = effective_settings(entries).get("access-control.config-files").map(str::to_owned);
     let of_system = listed.as_deref().unwrap_or("etc/access-control.properties").split(',');
     let of_system = Vec::from_iter(of_system.filter_map(|name| named_file(entries, name.trim())));
     let is_coordinator = *path == Path::from(&presto::COORDINATOR_CONFIGURATION);
-    let used = |entry: &LocalEntry| {
-        let (kind, property) = match entry.name.as_str() {
-            name if is_catalog(name) => (JsonFile::CatalogRules, "security.config-file"),
-            _ if !is_coordinator => return None,
-            "etc/resource-groups.properties" => (JsonFile::ResourceGroups, "resource-groups.config-file"),
-            "etc/session-property-config.properties" => {
-                (JsonFile::SessionProperties, "session-property-manager.config-file")
+    let mut uses = BTreeMap::new();
+    for entry in entries.iter().filter(|_| case.release().is_some()) {
+        let (kind, switch, property) = match entry.name.as_str() {
+            name if is_catalog(name) => (JsonFile::CatalogRules, ".security", "security.config-file"),
+            _ if !is_coordinator => continue,
+            "etc/resource-groups.properties" => {
+                (JsonFile::ResourceGroups, ".configuration-manager", "resource-groups.config-file")
             }
-            name if of_system.iter().any(|one| one.name == name) => (JsonFile::SystemRules, "security.config-file"),
-            _ => return None,
+            "etc/session-property-config.properties" => {
+                (JsonFile::SessionProperties, ".configuration-manager", "session-property-manager.config-file")
+            }
+            name if of_system.iter().any(|one| one.name == name) => {
+                (JsonFile::SystemRules, "access-control.name", "security.config-file")
+            }
+            _ => continue,
         };
         let properties = settings_in(std::slice::from_ref(entry), &entry.name);
-        let pointer = properties.get("security.json-pointer").unwrap_or_default().trim().to_owned();
-        Some((named_file(entries, properties.get(property)?.trim())?.name.as_str(), Use { kind, pointer, is_certain }))
-    };
-    entries.iter().filter(|_| case.release().is_some()).filter_map(used).collect()
+        if let Some(name) = properties.get(property) {
+            let pointer = properties.get("security.json-pointer").unwrap_or_default().trim().to_owned();
+            uses.extend(
+                named_file(entries, name.trim()).map(|file| (file.name.as_str(), Use { kind, pointer, is_certain })),
+            );
+        } else if properties
+            .pairs()
+            .any(|(name, value)| name.ends_with(switch) && value.trim().eq_ignore_ascii_case("file"))
+        {
+            let make = if is_certain { Violation::error } else { Violation::warning };
+            let message =
+                Message::new(format!("`{}` lacks {property}, without which Trino does not start", entry.name));
+            found.push(make(&CONTENT_NOT_READ, path.clone(), message, Message::new("set it to the JSON file")));
+        }
+    }
+    uses
 }
 
 struct File<'a> {

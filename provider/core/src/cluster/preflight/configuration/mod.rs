@@ -20,6 +20,7 @@ mod json_files;
 mod jvm_options;
 mod known_bugs;
 mod node_paths;
+mod open_access;
 mod other_files;
 mod presto_settings;
 mod prestodb_catalogs;
@@ -44,6 +45,7 @@ use crate::ports::Ports;
 /// Checks the inputs from which the bundled template's nodes write their configuration.
 pub async fn of_inputs(ports: Ports<'_>, case: &Case<'_>, found: &mut Violations) {
     access::rules(case, found);
+    open_access::rules(ports, case, found).await;
     removed::of_catalogs(case, found);
     presto_settings::of_catalogs(case, found);
     s3_settings::of_catalogs(case, found);

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::cluster::api::Plan;
 use crate::cluster::inputs::access::{CERTIFICATES, LOGINS};
-use crate::cluster::inputs::connectors::connectors;
+use crate::cluster::inputs::connectors::{connectors, loaded_name};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::preflight::case::Case;
 use crate::cluster::preflight::folders::is_catalog;
@@ -189,7 +189,7 @@ fn of_catalogs(case: &Case<'_>, engine: Engine) -> Vec<Violation> {
         let is_certain = |path: &Path| case.is_new(path) && case.inputs.is_absent(&presto::PACKAGE_URI);
         let inline = |path: Path, value: &str| Setting { value: value.to_owned(), path, place: String::new() };
         let path = connector.path().key("name");
-        let named = case.inputs.at(&path).as_text();
+        let named = case.inputs.at(&path).as_text().map(loaded_name);
         if let Some(name) = named.filter(|_| is_certain(&path) && is_published(case, engine)) {
             let has_no_plugins = !case.has_script() && !has_own_image(case);
             all.extend(of_connector(engine, &inline(path.clone(), name), has_no_plugins));
@@ -222,7 +222,7 @@ fn of_catalog_files(case: &Case<'_>, config: &ServerConfig) -> Vec<Violation> {
     for file in config.files.iter().map(|file| file.name.as_str()).filter(|name| is_catalog(name)) {
         let mut lines = config.properties(file);
         if let Some(setting) = lines.get_mut(CONNECTOR).filter(|_| engine.trino_release().is_some()) {
-            setting.value = catalog_names::in_file(&setting.value).to_owned();
+            setting.value = loaded_name(&setting.value).to_owned();
         }
         let named = lines.get(CONNECTOR);
         if let Some(setting) = named.filter(|_| is_published(case, engine)) {

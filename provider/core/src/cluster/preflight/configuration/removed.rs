@@ -4,7 +4,6 @@ use starburst_schema::codes::input::PROPERTY_REMOVED;
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::presto;
 
-use super::catalog_names;
 use super::server_config::CONFIG;
 use crate::cluster::inputs::connectors::connectors;
 use crate::cluster::inputs::properties::PropertyFile;
@@ -25,9 +24,7 @@ pub fn of_folder(case: &Case<'_>, path: &Path, entries: &[LocalEntry], found: &m
     let is_final = !case.has_script();
     for entry in entries.iter().filter(|entry| entry.name == CONFIG || is_catalog(&entry.name)) {
         let file = PropertyFile::parse(&entry.text());
-        let loaded =
-            |(name, value)| (name, if name == "connector.name" { catalog_names::in_file(value) } else { value });
-        let all = Vec::from_iter(file.pairs().map(loaded));
+        let all = Vec::from_iter(file.pairs());
         let switches = Switches::of(&all, entry.name == "etc/catalog/hive.properties");
         for problem in all.iter().filter_map(|property| problem(*property, switches, release)) {
             found.push(violation(case, path, &format!("`{}`", entry.name), problem, is_final));
