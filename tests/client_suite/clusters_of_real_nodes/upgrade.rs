@@ -29,7 +29,9 @@ const STALL: Duration = Duration::from_secs(300);
 fn program(base: &Path, script: &str) -> Result<Program> {
     // Nodes before version 5 boot with only one order of Alluxio's jars.
     let script = format!("if ! {SORTS_JARS}; then\n{}fi\n{script}", super::alluxio_jars::putting_first("server"));
-    let program = Program::readme()?.with("network.securityGroupIds", [fake_aws::seed::SECURITY_GROUP]);
+    // The older plugins require both.
+    let program =
+        Program::readme()?.with("network.vpcId", seed::VPC).with("network.securityGroupIds", [seed::SECURITY_GROUP]);
     program.default_grace_period().script(base, &script)
 }
 

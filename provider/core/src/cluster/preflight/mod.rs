@@ -158,10 +158,11 @@ pub async fn preflight(
         .into_iter()
         .map(|violation| lenient(settings, violation))
         .partition(is_error);
-    if !errors.is_empty() {
-        return Err(Failure::invalid(errors).with_findings(read.facts.warnings.into_iter().chain(warnings)));
-    }
     let mut facts = read.facts;
+    facts.warnings = marks::hidden(inputs, facts.warnings);
+    if !errors.is_empty() {
+        return Err(Failure::invalid(errors).with_findings(facts.warnings.into_iter().chain(warnings)));
+    }
     // A stack with another owner was rejected above.
     facts.maybe_replaced = read.existing_stack.clone().filter(|_| warnings.iter().any(|one| *one.code == NAME_TAKEN));
     facts.leftover_status = read.existing_stack.as_ref().map(|existing_stack| existing_stack.status.clone());
