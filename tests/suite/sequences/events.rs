@@ -39,9 +39,12 @@ impl Event {
             ("Workers", "ec2.workerInstanceType", "WorkerInstanceType"),
             ("Coordinators", "ec2.coordinatorInstanceType", "CoordinatorInstanceType"),
         ][generator.below(2)];
+        let only_modifies = next.at("stack.policyBody").as_str().is_some_and(|policy| policy.contains("Update:Modify"));
         let event = match (generator.below(15), generator.below(2)) {
             // Express mode refuses the rolling update that reverts the change.
             (0, _) if next.at("stack.deploymentMode") == "express" => return None,
+            // A stack policy that allows only modifications refuses the blue/green update that reverts it.
+            (0, _) if next.at("ec2.rollingUpdate.strategy") == "blueGreen" && only_modifies => return None,
             (0, 0) if group == "Workers" => Self::Console("WorkersCount", "3"),
             (0, _) => Self::Console(parameter, "r5.8xlarge"),
             (1, process) => Self::Suspended(group, ["Launch", "Terminate"][process]),
