@@ -1447,7 +1447,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 79dd87884f205ecdb03c0fb63a8dd288a18abf44a286a5bf656ad743856b99ce && exec bash node.sh boot
+        sha256sum node.sh | grep -q d005325c57b01d67456a7c828e99da4fd87c12d3d930810a307596583607409f && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5174,7 +5174,7 @@ Resources:
 
         from starburst_node import paths
         from starburst_node.alluxio_servers.server import Problem, Server, log_since_start
-        from starburst_node.boot import encryption, first_nodes
+        from starburst_node.boot import encryption
         from starburst_node.errors import NodeError, ServiceError
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Node
@@ -5209,12 +5209,12 @@ Resources:
             files.give("presto", *(paths.HOME / name for name in ("logs", "tmp", "work")))
 
 
-        def start(node, settings, server):
+        def start(node, settings, server, *, is_first):
 
 
             @cache
             def is_required():
-                return not settings.is_tiered or (not server.has_proven_settings() and _is_awaited(node))
+                return not settings.is_tiered or (not server.has_proven_settings() and (is_first or _is_awaited(node)))
 
             began: dict[tuple[str, float], float] = {}
             while problem := server.advance():
@@ -5235,12 +5235,10 @@ Resources:
         def _is_awaited(node):
 
             try:
-                if waiting.retry(lambda: node.aws.resource_metadata(node.aws.member.resource), 30) is None:
-                    return True
+                return waiting.retry(lambda: node.aws.resource_metadata(node.aws.member.resource), 30) is None
             except NodeError as error:
                 log.info("the status of the group is unknown: %s", error)
                 return False
-            return node.aws.member.role == "coordinator" and first_nodes.boot_together(node.aws)
         EOF
         cat >starburst_node/boot/alluxio_jars.py <<'EOF'
 
@@ -5714,18 +5712,20 @@ Resources:
         from starburst_node.errors import NodeError
         from starburst_node.node import tolerated
         from starburst_node.system import waiting
-        from starburst_node.system.aws import Aws
+        from starburst_node.system.aws import Aws, age
 
         POLL_SECONDS = 4
 
         POLLS_PER_SECOND = 5
 
+        CREATE_SECONDS = 3600
 
-        def boot_together(aws):
+
+        def boot_together(aws, found):
 
             with tolerated("the status of the workers' group is unknown"):
                 return waiting.retry(lambda: _boot_together(aws), 60)
-            return False
+            return not found.group.generation and age(found.group.created) < CREATE_SECONDS
 
 
         def _boot_together(aws):
@@ -6007,7 +6007,7 @@ Resources:
                 self._engine_package = in_background(self._unpack_engine)
                 self._alluxio_package = in_background(self._unpack_alluxio)
                 self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
+                self.is_first = in_background(lambda: first_nodes.boot_together(aws, self.topology.result()))
 
             def install(self):
 
@@ -6484,7 +6484,8 @@ Resources:
                 if self.settings.has_alluxio:
                     self.configure_alluxio()
                     if not self.node.is_boot_canceled:
-                        alluxio.start(self.node, self.settings, server(self.settings, self.cluster.place, self.shares))
+                        own = server(self.settings, self.cluster.place, self.shares)
+                        alluxio.start(self.node, self.settings, own, is_first=self.is_first)
 
             def _wait_for_alluxio(self, alluxio_answers):
 
@@ -10902,7 +10903,6 @@ Resources:
         import threading
         import time
         from collections.abc import Callable
-        from datetime import datetime
         from enum import Enum, auto
         from pathlib import Path
 
@@ -10912,7 +10912,7 @@ Resources:
         from starburst_node.render import encryption
         from starburst_node.settings import Settings, StorageSettings
         from starburst_node.system import downloads, files, s3, secrets
-        from starburst_node.system.aws import Aws
+        from starburst_node.system.aws import Aws, age
         from starburst_node.system.log import log
 
         FOLDER = ".starburst-packages"
@@ -10961,7 +10961,7 @@ Resources:
                             self._release(folder)
                         raise
                     if next_step is not Step.DOWNLOAD:
-                        self._store_in_background(wanted, folder, archive)
+                        self._store_in_background(wanted, folder, archive, has_claim=has_claim)
 
             def remove(self):
                 self._run("s3", "rm", "--recursive", self._uri(f"{self._folder}/"))
@@ -10978,9 +10978,9 @@ Resources:
                     while ARCHIVE not in (found := self._objects(folder)):
                         if CLAIM not in found and self._claim(folder):
                             return Step.DOWNLOAD_FOR_ALL
-                        if CLAIM in found and _age(found[CLAIM]) >= 2 * CLAIM_SECONDS:
+                        if CLAIM in found and age(found[CLAIM].modified) >= 2 * CLAIM_SECONDS:
                             return Step.DOWNLOAD_AND_REPAIR
-                        if time.monotonic() >= deadline or (CLAIM in found and _age(found[CLAIM]) >= CLAIM_SECONDS):
+                        if time.monotonic() >= deadline or (CLAIM in found and age(found[CLAIM].modified) >= CLAIM_SECONDS):
                             raise NodeError("no other node has stored it in time")
                         time.sleep(POLL_SECONDS)
 
@@ -11010,7 +11010,7 @@ Resources:
                     raise
                 return True
 
-            def _store_in_background(self, wanted, folder, archive):
+            def _store_in_background(self, wanted, folder, archive, *, has_claim):
 
                 upload = archive.with_suffix(".upload")
                 upload.unlink(missing_ok=True)
@@ -11021,7 +11021,8 @@ Resources:
                         self._copy(str(upload), self._uri(f"{folder}/{ARCHIVE}"), *encryption.of_transfer(self._settings))
                     except NodeError as error:
                         log.info("%s was not stored in the root mount: %s", wanted.name, error)
-                        self._release(folder)
+                        if has_claim:
+                            self._release(folder)
                     upload.unlink()
 
 
@@ -11046,10 +11047,6 @@ Resources:
             is_deleted = aws.resource(settings.resource)["ResourceStatus"] == "DELETE_IN_PROGRESS"
             if is_deleted and isinstance(settings, StorageSettings):
                 PackageCache(aws, settings, lambda: secrets.of_s3(aws, settings)).remove()
-
-
-        def _age(file):
-            return time.time() - datetime.fromisoformat(file.modified.replace("Z", "+00:00")).timestamp()
         EOF
         mkdir starburst_node/packages
         cat >starburst_node/packages/alluxio-client.txt <<'EOF'
@@ -16503,8 +16500,10 @@ Resources:
         from __future__ import annotations
 
         import json
+        import time
         from collections.abc import Mapping
         from dataclasses import dataclass
+        from datetime import datetime
         from typing import Any
 
         from starburst_node.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG, STATUS_TAG
@@ -16718,6 +16717,11 @@ Resources:
             def _answer_hook(self, action, group, **more):
                 hook = {"AutoScalingGroupName": group, "LifecycleHookName": DRAIN_HOOK, "InstanceId": self.instance}
                 self.call("autoscaling", action, 60, **hook, **more)
+
+
+        def age(timestamp):
+
+            return time.time() - datetime.fromisoformat(timestamp.replace("Z", "+00:00")).timestamp()
 
 
         def _datum(name, value, by, **more):
@@ -17051,7 +17055,7 @@ Resources:
         GZIP = b"\x1f\x8b"
         GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
 
-        CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
+        CURL = (*ranges.CURL, "--retry", "6", "--retry-all-errors")
 
         UNREACHABLE = (6, 7, 28)
 
@@ -17954,7 +17958,8 @@ Resources:
         CONNECTIONS = 4
         SMALLEST_FILE = 64 * 2**20
 
-        CURL = ("curl", "-sfL", "--connect-timeout", "20", "--speed-time", "60")
+
+        CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60")
 
 
         def copy(uri, file, timeout):

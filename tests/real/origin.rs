@@ -39,6 +39,7 @@ struct State {
     service: Service,
     link: Link,
     sent: BTreeMap<String, u64>,
+    refusals: u32,
 }
 
 /// Serves the archives in a folder by their names, whatever the rest of the path is.
@@ -89,6 +90,12 @@ impl Origin {
         lock(&self.state).link.bytes_per_second = Some(bytes_per_second);
     }
 
+    /// Returns how many ranges it has refused.
+    #[must_use]
+    pub fn refusals(&self) -> u32 {
+        lock(&self.state).refusals
+    }
+
     /// Returns how many times it has sent each of the [`Self::archives`] since the last call.
     pub fn take_downloads(&self) -> Result<[f64; 2]> {
         let sent = std::mem::take(&mut lock(&self.state).sent);
@@ -107,7 +114,10 @@ fn respond(state: &Arc<Mutex<State>>, folder: &Path, request: &Request<Incoming>
     let State { service, link, .. } = *lock(state);
     match service {
         Service::Down => return refusal(503),
-        Service::RefusesRanges if !range.is_empty() => return refusal(429),
+        Service::RefusesRanges if !range.is_empty() => {
+            lock(state).refusals += 1;
+            return refusal(429);
+        }
         _ => {}
     }
     let Ok((size, file)) = File::open(folder.join(&name)).and_then(|file| Ok((file.metadata()?.len(), file))) else {

@@ -10,7 +10,6 @@ import os
 import threading
 import time
 from collections.abc import Callable
-from datetime import datetime
 from enum import Enum, auto
 from pathlib import Path
 
@@ -20,7 +19,7 @@ from starburst_node.node import tolerated
 from starburst_node.render import encryption
 from starburst_node.settings import Settings, StorageSettings
 from starburst_node.system import downloads, files, s3, secrets
-from starburst_node.system.aws import Aws
+from starburst_node.system.aws import Aws, age
 from starburst_node.system.log import log
 
 FOLDER = ".starburst-packages"
@@ -69,7 +68,7 @@ class PackageCache:
                     self._release(folder)
                 raise
             if next_step is not Step.DOWNLOAD:
-                self._store_in_background(wanted, folder, archive)
+                self._store_in_background(wanted, folder, archive, has_claim=has_claim)
 
     def remove(self) -> None:
         self._run("s3", "rm", "--recursive", self._uri(f"{self._folder}/"))
@@ -86,9 +85,9 @@ class PackageCache:
             while ARCHIVE not in (found := self._objects(folder)):
                 if CLAIM not in found and self._claim(folder):
                     return Step.DOWNLOAD_FOR_ALL
-                if CLAIM in found and _age(found[CLAIM]) >= 2 * CLAIM_SECONDS:
+                if CLAIM in found and age(found[CLAIM].modified) >= 2 * CLAIM_SECONDS:
                     return Step.DOWNLOAD_AND_REPAIR
-                if time.monotonic() >= deadline or (CLAIM in found and _age(found[CLAIM]) >= CLAIM_SECONDS):
+                if time.monotonic() >= deadline or (CLAIM in found and age(found[CLAIM].modified) >= CLAIM_SECONDS):
                     raise NodeError("no other node has stored it in time")
                 time.sleep(POLL_SECONDS)
             # It is unpacked beside the download.
@@ -118,7 +117,7 @@ class PackageCache:
             raise
         return True
 
-    def _store_in_background(self, wanted: Download, folder: str, archive: Path) -> None:
+    def _store_in_background(self, wanted: Download, folder: str, archive: Path, *, has_claim: bool) -> None:
         """The claim stays. Otherwise a node that has just missed the archive could claim it again."""
         upload = archive.with_suffix(".upload")
         upload.unlink(missing_ok=True)
@@ -129,7 +128,8 @@ class PackageCache:
                 self._copy(str(upload), self._uri(f"{folder}/{ARCHIVE}"), *encryption.of_transfer(self._settings))
             except NodeError as error:
                 log.info("%s was not stored in the root mount: %s", wanted.name, error)
-                self._release(folder)
+                if has_claim:
+                    self._release(folder)
             upload.unlink()
 
         # The boot's process outlives its signal until this ends.
@@ -154,7 +154,3 @@ def remove_with_stack(aws: Aws, settings: Settings) -> None:
     is_deleted = aws.resource(settings.resource)["ResourceStatus"] == "DELETE_IN_PROGRESS"
     if is_deleted and isinstance(settings, StorageSettings):
         PackageCache(aws, settings, lambda: secrets.of_s3(aws, settings)).remove()
-
-
-def _age(file: s3.S3File) -> float:
-    return time.time() - datetime.fromisoformat(file.modified.replace("Z", "+00:00")).timestamp()

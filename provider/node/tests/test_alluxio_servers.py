@@ -217,7 +217,7 @@ class Boot(WithServers):
         self.aws.answers["describe-stack-resource"] = {"StackResourceDetail": {"ResourceStatus": status}}
         failing = mock.Mock(**{"advance.return_value": problem, "has_proven_settings.return_value": is_proven})
         try:
-            boot.start(self.node, replace(TIERED, mode=mode), failing)
+            boot.start(self.node, replace(TIERED, mode=mode), failing, is_first=False)
         except NodeError as error:
             return str(error)
         return ""
@@ -260,7 +260,7 @@ class LostLeadership(WithServers):
 
     def test_a_boot_waits_for_the_restart(self):
         self.state.side_effect = [STOPPED, STOPPED, replace(RUNNING, restarts=1)]
-        boot.start(self.node, replace(TIERED, mode="cluster"), self.master(OF_THREE))
+        boot.start(self.node, replace(TIERED, mode="cluster"), self.master(OF_THREE), is_first=False)
         self.assertEqual(self.state.call_count, 3)
 
     def test_boot_does_not_wait_for_an_exited_worker(self):

@@ -127,6 +127,10 @@ class Cache(WithBucket):
             self.assertRaises(NodeError, self.unpack)
             self.assertEqual(self.objects, {})
 
+    def test_a_failed_repair_leaves_the_claim_of_another_node(self):
+        self.objects[CLAIM], self.age, self.refused = b"", 2 * CLAIM_SECONDS + 1, ("cp",)
+        self.assertEqual((self.unpack(), self.objects), (1, {CLAIM: b""}))
+
     def test_only_public_archives_with_a_checksum_are_kept(self):
         uris = ["s3://own/a.tar.gz", "https://ada:pw@downloads.example/a.tar.gz", f"{WANTED.uri}?token=1"]
         for wanted in [replace(WANTED, sha256=""), *(replace(WANTED, uri=uri) for uri in uris)]:

@@ -4,10 +4,12 @@ import json
 import threading
 from concurrent.futures import Future
 from dataclasses import replace
+from datetime import datetime, timedelta, timezone
 from functools import partial
 from unittest import mock
 
 from starburst_node import releases
+from starburst_node.alluxio_servers.server import Problem
 from starburst_node.boot import alluxio, first_nodes, trino
 from starburst_node.boot.start import Start
 from starburst_node.errors import NodeError
@@ -30,7 +32,7 @@ class Order(OnNode):
         for name in ("root_mount", "Master", "Worker"):
             self.patch(f"starburst_node.boot.start.{name}")
         self.patch("starburst_node.boot.start.Start._start_engine", new=self.start_engine)
-        self.patch("starburst_node.boot.alluxio.start", new=lambda *_: self.steps.append("alluxio"))
+        self.patch("starburst_node.boot.alluxio.start", new=lambda *_, **__: self.steps.append("alluxio"))
         for name in ("wait_for_registration", "_answer_clients"):
             self.patch(f"starburst_node.boot.start.{name}", new=self.serve_clients)
 
@@ -171,19 +173,32 @@ class FirstWorkers(OnNode):
             (workers("CREATE_IN_PROGRESS", "no"), False),
             (workers("CREATE_COMPLETE"), False),
             (workers("UPDATE_IN_PROGRESS"), False),
-            (NodeError("Rate exceeded"), False),
         ]:
-            self.assertEqual(first_nodes.boot_together(self.aws), expected)
+            self.assertEqual(first_nodes.boot_together(self.aws, mock.Mock()), expected)
+
+    def test_if_cloudformation_is_silent_they_wait_while_the_stack_may_be_new(self):
+        self.aws.answers["describe-stack-resource"] = NodeError("Rate exceeded")
+        for generation, minutes, expected in [(0, 5, True), (0, 61, False), (1, 5, False)]:
+            created = (datetime.now(timezone.utc) - timedelta(minutes=minutes)).isoformat()
+            found = mock.Mock(group=mock.Mock(generation=generation, created=created))
+            self.assertEqual(first_nodes.boot_together(self.aws, found), expected)
 
 
 class FirstCoordinators(OnNode):
     member = COORDINATOR
 
-    def test_a_failure_of_alluxio_counts_until_the_workers_are_created(self):
-        self.patch("starburst_node.system.aws.Aws.resource_metadata", return_value={})
+    def test_they_are_first_until_the_workers_are_created(self):
         for self.aws.answers["describe-stack-resource"], expected in [
             (NodeError("Resource Workers does not exist for stack analytics"), True),
             (workers("CREATE_IN_PROGRESS"), True),
             (workers("CREATE_COMPLETE"), False),
         ]:
-            self.assertEqual(alluxio._is_awaited(self.node), expected)
+            self.assertEqual(first_nodes.boot_together(self.aws, mock.Mock()), expected)
+
+    def test_a_failure_of_alluxio_fails_them_although_their_group_is_complete(self):
+        self.patch("starburst_node.system.aws.Aws.resource_metadata", return_value={})
+        problem = Problem("alluxio-master", "it exits", seconds=0, cause="wrong settings")
+        server = mock.Mock(advance=lambda: problem, has_proven_settings=lambda: False)
+        start = partial(alluxio.start, self.node, replace(COORDINATOR, mode="tiered"), server)
+        start(is_first=False)
+        self.assertRaisesRegex(NodeError, "wrong settings", start, is_first=True)

@@ -41,7 +41,7 @@ class Order(OnNode):
         self.patch("starburst_node.system.waiting.in_background", new=at_once)
         self.patch("starburst_node.warm_up.run.has_serving_worker", return_value=joins)
         self.patch("starburst_node.warm_up.run.WarmUp").return_value.run = lambda: steps.append("warm-up")
-        self.patch("starburst_node.boot.alluxio.start", new=lambda *_: steps.append("alluxio"))
+        self.patch("starburst_node.boot.alluxio.start", new=lambda *_, **__: steps.append("alluxio"))
         self.patch("starburst_node.boot.start.wait_for_registration", new=lambda *_: steps.append("registration"))
         start = mock.Mock(side_effect=lambda awaited: steps.append("paused engine" if awaited else "engine"))
         self.start_worker(settings, cluster, start)

@@ -5,7 +5,7 @@ use fake_aws::seed::BUCKET;
 use real_clients::node_packages;
 use starburst_tests::real::origin::{Origin, Service};
 use starburst_tests::real::program::{COORDINATORS, WORKERS};
-use starburst_tests::real::{Cluster, Options, Program};
+use starburst_tests::real::{Cluster, Options, Program, Wait};
 
 use super::speed::boots;
 use super::steps::{required_step, step};
@@ -39,13 +39,19 @@ fn archives_are_downloaded_once() -> Result<()> {
         step("changed-archive", || {
             origin.set_service(Service::RefusesRanges);
             let store = cluster.world.s3.store();
-            let sum = node_packages::sha256_of(&Origin::archives()[0])?;
-            let is_of_trino = |(key, _): &(String, _)| key.ends_with(&format!("{sum}/archive"));
-            let (key, before) = store.below(BUCKET, FOLDER).into_iter().find(is_of_trino).context("Trino is stored")?;
-            store.put(BUCKET, &key, b"planted")?;
+            let [trino, alluxio] = Origin::archives().map(|name| stored(cluster, &name));
+            let ((trino, of_trino), (alluxio, of_alluxio)) = (trino?, alluxio?);
+            store.put(BUCKET, &trino, b"planted")?;
+            // Only the node with the claim asks for ranges.
+            store.delete(BUCKET, &alluxio);
+            store.delete(BUCKET, &alluxio.replace("/archive", "/claim"));
             add_worker(cluster)?;
-            ensure!(store.sizes(BUCKET, &key) == [before.size], "the changed archive was not replaced");
-            check_downloads(origin, [1.0, 0.0])
+            let mut wait = Wait::new(&cluster.world);
+            while store.sizes(BUCKET, &trino) != [of_trino] || store.sizes(BUCKET, &alluxio) != [of_alluxio] {
+                wait.pause("the archives are not stored again")?;
+            }
+            ensure!(origin.refusals() > 0, "the worker asked for no range");
+            check_downloads(origin, [1.0, 1.0])
         });
         step("destroy", || {
             cluster.down()?;
@@ -55,6 +61,13 @@ fn archives_are_downloaded_once() -> Result<()> {
         });
         Ok(())
     })
+}
+
+/// Returns the key and the size of an archive in the root mount.
+fn stored(cluster: &Cluster, name: &str) -> Result<(String, u64)> {
+    let end = format!("{}/archive", node_packages::sha256_of(name)?);
+    let found = cluster.world.s3.store().below(BUCKET, FOLDER).into_iter().find(|(key, _)| key.ends_with(&end));
+    found.map(|(key, object)| (key, object.size)).with_context(|| format!("{name} is not stored"))
 }
 
 fn add_worker(cluster: &Cluster) -> Result<()> {

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from starburst_node import paths
 from starburst_node.alluxio_servers.server import Problem, Server, log_since_start
-from starburst_node.boot import encryption, first_nodes
+from starburst_node.boot import encryption
 from starburst_node.errors import NodeError, ServiceError
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Node
@@ -44,12 +44,12 @@ def configure(
     files.give("presto", *(paths.HOME / name for name in ("logs", "tmp", "work")))
 
 
-def start(node: Node, settings: TrinoSettings, server: Server) -> None:
+def start(node: Node, settings: TrinoSettings, server: Server, *, is_first: bool) -> None:
     """Waits for Alluxio. A tiered cache works without it, so there only untried settings can fail the boot."""
 
     @cache
     def is_required() -> bool:
-        return not settings.is_tiered or (not server.has_proven_settings() and _is_awaited(node))
+        return not settings.is_tiered or (not server.has_proven_settings() and (is_first or _is_awaited(node)))
 
     began: dict[tuple[str, float], float] = {}
     while problem := server.advance():
@@ -70,9 +70,7 @@ def _with_cause(problem: Problem) -> str:
 def _is_awaited(node: Node) -> bool:
     """Whether CloudFormation waits for this node. If that is unknown, the cluster comes first."""
     try:
-        if waiting.retry(lambda: node.aws.resource_metadata(node.aws.member.resource), 30) is None:
-            return True
+        return waiting.retry(lambda: node.aws.resource_metadata(node.aws.member.resource), 30) is None
     except NodeError as error:
         log.info("the status of the group is unknown: %s", error)
         return False
-    return node.aws.member.role == "coordinator" and first_nodes.boot_together(node.aws)

@@ -10,18 +10,20 @@ from starburst_node.constants import BOOT_FAILED_STATUS, FAILED_COORDINATOR, REA
 from starburst_node.errors import NodeError
 from starburst_node.node import tolerated
 from starburst_node.system import waiting
-from starburst_node.system.aws import Aws
+from starburst_node.system.aws import Aws, age
 
 POLL_SECONDS = 4
 # For all workers together. EC2 throttles an account's calls.
 POLLS_PER_SECOND = 5
+# CloudFormation waits no longer for the first nodes of a group.
+CREATE_SECONDS = 3600
 
 
-def boot_together(aws: Aws) -> bool:
-    """Returns whether CloudFormation is creating the stack in this way."""
+def boot_together(aws: Aws, found: Topology) -> bool:
+    """Returns whether CloudFormation is creating the stack in this way, or may be."""
     with tolerated("the status of the workers' group is unknown"):
         return waiting.retry(lambda: _boot_together(aws), 60)
-    return False
+    return not found.group.generation and age(found.group.created) < CREATE_SECONDS
 
 
 def _boot_together(aws: Aws) -> bool:

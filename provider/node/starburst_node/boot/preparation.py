@@ -29,7 +29,7 @@ class Preparation:
         self._engine_package = in_background(self._unpack_engine)
         self._alluxio_package = in_background(self._unpack_alluxio)
         self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-        self.is_first = in_background(lambda: first_nodes.boot_together(aws))
+        self.is_first = in_background(lambda: first_nodes.boot_together(aws, self.topology.result()))
 
     def install(self) -> Engine:
         """Installs the system's packages, and waits for the engine's."""

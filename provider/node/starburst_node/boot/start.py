@@ -123,7 +123,8 @@ class Start:
         if self.settings.has_alluxio:
             self.configure_alluxio()
             if not self.node.is_boot_canceled:
-                alluxio.start(self.node, self.settings, server(self.settings, self.cluster.place, self.shares))
+                own = server(self.settings, self.cluster.place, self.shares)
+                alluxio.start(self.node, self.settings, own, is_first=self.is_first)
 
     def _wait_for_alluxio(self, alluxio_answers: Future[None]) -> None:
         """The signal comes after this, so that settings with which Alluxio fails still roll an update back."""

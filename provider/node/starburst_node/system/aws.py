@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any
 
 from starburst_node.constants import DRAIN_HOOK, GENERATION_SUFFIX, LONGEST_TAG, STATUS_TAG
@@ -218,6 +220,11 @@ class Aws:
     def _answer_hook(self, action: str, group: str, **more: str) -> None:
         hook = {"AutoScalingGroupName": group, "LifecycleHookName": DRAIN_HOOK, "InstanceId": self.instance}
         self.call("autoscaling", action, 60, **hook, **more)
+
+
+def age(timestamp: str) -> float:
+    """Returns the seconds since a time in an answer of AWS."""
+    return time.time() - datetime.fromisoformat(timestamp.replace("Z", "+00:00")).timestamp()
 
 
 def _datum(name: str, value: int, by: Mapping[str, str], **more: object) -> dict[str, object]:

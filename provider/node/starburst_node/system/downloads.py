@@ -28,8 +28,8 @@ ROLE_SECONDS = 150
 UPLOAD = re.compile(rf"s3://[^/]+/starburst/[^/]+/[A-Za-z]+-([0-9a-f]{{{UPLOAD_DIGEST_LENGTH}}})\.(?:zip|sh|json|txt)")
 GZIP = b"\x1f\x8b"
 GUNZIP = shlex.join([sys.executable, "-I", str(Path(__file__).with_name("gunzip.py"))])
-# Six retries take a minute. A download that stalls for a minute restarts.
-CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60", "--retry", "6", "--retry-all-errors")
+# Six retries take a minute.
+CURL = (*ranges.CURL, "--retry", "6", "--retry-all-errors")
 # curl's statuses for a host that is unknown, refuses the connection, or does not answer.
 UNREACHABLE = (6, 7, 28)
 

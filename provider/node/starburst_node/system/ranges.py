@@ -11,8 +11,9 @@ from starburst_node.system import process, waiting
 
 CONNECTIONS = 4
 SMALLEST_FILE = 64 * 2**20
-# Without retries: after a refusal, the caller asks for the whole file over one connection.
-CURL = ("curl", "-sfL", "--connect-timeout", "20", "--speed-time", "60")
+# A download that stalls for a minute fails.
+# No retries: after a refusal, the caller asks for the whole file over one connection.
+CURL = ("curl", "-sSfL", "--connect-timeout", "20", "--speed-time", "60")
 
 
 def copy(uri: str, file: Path, timeout: float) -> bool:
