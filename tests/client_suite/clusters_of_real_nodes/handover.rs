@@ -5,7 +5,7 @@ mod benchmark;
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Result, anyhow, ensure};
+use anyhow::{Result, ensure};
 use fake_aws::seed;
 use real_clients::pulumi::{PREVIEW, UP};
 use serde_json::json;
@@ -30,15 +30,7 @@ fn prepared(base: &Path, options: Options, coordinators: u32, mode: Mode) -> Res
     secured.presto["authentication"].take();
     secured.presto["accessControl"].take();
     secured.sections = json!({ "catalogs": { "tpch": { "connector": { "name": "tpch" } } } });
-    let rule =
-        json!({ "IpProtocol": "tcp", "FromPort": 8080, "ToPort": 8080, "IpRanges": [{ "CidrIp": "10.0.0.1/32" }] });
-    let request = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": [rule] });
-    secured
-        .cluster
-        .world
-        .simulator
-        .call("ec2", "AuthorizeSecurityGroupIngress", request)
-        .map_err(|error| anyhow!("{error}"))?;
+    secured.cluster.open_port(8080, "10.0.0.1/32")?;
     Ok(secured)
 }
 

@@ -1,13 +1,16 @@
 //! Measures the time, CPU time and S3 traffic of a statement.
 
+use std::ops::AddAssign;
 use std::time::{Duration, Instant};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use fake_aws::seed::BUCKET;
 use serde_json::Value;
 use starburst_tests::real::cluster::Cluster;
 use starburst_tests::real::processes::time_of_java;
 use starburst_tests::real::query::query_as;
+
+use super::rounds::shuffled;
 
 const HIVE_CATALOGS: [&str; 4] = ["hive", "plain_hive", "cluster_hive", "embedded_hive"];
 /// Hive's own GZIP would hide all other costs. By default it also reads one in twenty new files again, at random.
@@ -16,7 +19,7 @@ const LIMIT: Duration = Duration::from_secs(300);
 /// S3 counts as idle after this long without traffic.
 const QUIET: Duration = Duration::from_millis(100);
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct Cost {
     pub seconds: f64,
     /// Summed over all Java processes.
@@ -24,6 +27,15 @@ pub struct Cost {
     pub requests: f64,
     /// From and to S3.
     pub megabytes: f64,
+}
+
+impl AddAssign for Cost {
+    fn add_assign(&mut self, other: Self) {
+        self.seconds += other.seconds;
+        self.processor_seconds += other.processor_seconds;
+        self.requests += other.requests;
+        self.megabytes += other.megabytes;
+    }
 }
 
 /// Runs a statement in the benchmark's session, in which a write gives one file.
@@ -36,6 +48,23 @@ pub fn query(url: &str, sql: &str) -> Result<Vec<Value>> {
 /// Measures a statement in the benchmark's session.
 pub fn measure(cluster: &Cluster, url: &str, sql: &str) -> Result<(Vec<Value>, Cost)> {
     of_call(cluster, || query(url, sql))
+}
+
+/// Measures a call with two URLs in shuffled order, and compares the answers.
+pub fn of_both(
+    cluster: &Cluster,
+    urls: &[String; 2],
+    seed: (usize, usize),
+    call: impl Fn(&str) -> Result<Vec<Value>>,
+) -> Result<[Cost; 2]> {
+    let (mut costs, mut answers) = ([Cost::default(); 2], [Vec::new(), Vec::new()]);
+    for side in shuffled(seed, [0, 1]) {
+        (answers[side], costs[side]) = of_call(cluster, || call(&urls[side]))?;
+        // Rows with equal sort keys come in any order.
+        answers[side].sort_by_key(Value::to_string);
+    }
+    ensure!(answers[0] == answers[1] && !answers[0].is_empty(), "the answers are {answers:?}");
+    Ok(costs)
 }
 
 /// Background fetches after the result count too, except in `seconds`.

@@ -40,7 +40,7 @@ pub enum Run {
 pub type Costs = BTreeMap<(Work, &'static str, Way, Run), Vec<Cost>>;
 
 pub const ROUNDS: usize = 5;
-pub const LARGE_ROWS: u32 = 1_500_000;
+const LARGE_ROWS: u32 = 1_500_000;
 const WRITTEN_ROWS: u32 = 500_000;
 
 /// The tables that all rounds share, and the expected results.
@@ -58,7 +58,7 @@ pub struct Bench<'a> {
 
 impl<'a> Bench<'a> {
     pub fn new(cluster: &'a Cluster, tables: Tables<'a>) -> Result<Self> {
-        let (large, small) = (tables.file_of(LARGE_ROWS)?.times(3), tables.file_of(3_500)?.times(150));
+        let (large, small) = large_and_small(&tables)?;
         let source = Way::Local.table("hive", &tables.with(&tables.file_of(WRITTEN_ROWS)?, "hive", LOCAL)?);
         let (mut local, mut answers) = (BTreeMap::new(), BTreeMap::from([(Work::Write, vec![json!([WRITTEN_ROWS])])]));
         for (work, files) in [(Work::Full, &large), (Work::Selective, &large), (Work::Small, &small)] {
@@ -105,6 +105,11 @@ impl<'a> Bench<'a> {
         ensure!(rows == self.answers[&work], "{sql} gives {rows:?}, and local files give {:?}", self.answers[&work]);
         Ok(cost)
     }
+}
+
+/// Returns the files of a table with three large ones, and of a table with many small ones.
+pub fn large_and_small(tables: &Tables<'_>) -> Result<(Files, Files)> {
+    Ok((tables.file_of(LARGE_ROWS)?.times(3), tables.file_of(3_500)?.times(150)))
 }
 
 /// Returns the items in an order that depends only on the seed.

@@ -4,25 +4,25 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use fake_aws::seed::{BUCKET, SECURITY_GROUP};
 use real_clients::node_packages::DEFAULT_RELEASE;
 use real_clients::python::Environment;
 use real_clients::{command, pulumi::UP};
-use serde_json::{Value, json};
+use serde_json::json;
 use starburst_core::template::releases;
-use starburst_tests::real::processes::time_of_java;
 use starburst_tests::real::program::{CACHE_PERCENT, WORKERS};
-use starburst_tests::real::query::query_as;
+use starburst_tests::real::query::query;
 use starburst_tests::real::s3::Link;
 use starburst_tests::real::unpacked::Unpacked;
 use starburst_tests::real::{Cluster, Options, Wait};
 
 use super::super::steps::step;
 use super::super::{is_measuring, on_real_nodes, rounds};
-use super::rounds::{LARGE_ROWS, Work, read, shuffled};
+use super::cost::{self, Cost};
+use super::rounds::{Work, large_and_small, read};
 use super::tables::{REMOTE, S3, Tables};
 use super::tpch;
 
@@ -35,8 +35,8 @@ const FIRST_ROUNDS: usize = 2;
 const ROUNDS: usize = 5;
 const TPCH_ROUNDS: usize = 3;
 
-/// The seconds, and the processor seconds of Java, on the default cluster and on the other.
-type Round = [(f64, f64); 2];
+/// The costs on the default cluster and on the other.
+type Round = [Cost; 2];
 
 struct Comparison<'a> {
     cluster: &'a Cluster,
@@ -53,7 +53,7 @@ fn queries_against_baseline() -> Result<()> {
         let options = Options { usual_java: is_measuring(), engine_heap: 2400, ..Options::default() };
         let cluster = &Cluster::with(base, options, program.with(WORKERS, 2).with(CACHE_PERCENT, 20))?;
         cluster.act(UP)?;
-        open_port(cluster)?;
+        cluster.open_port(PORT, "10.0.0.0/16")?;
         let tables = Tables::new(cluster, base)?;
         let trials = std::env::var("STARBURST_SCENARIO").unwrap_or_default();
         for trial in trials.split(';') {
@@ -66,14 +66,6 @@ fn queries_against_baseline() -> Result<()> {
         }
         cluster.world.end().map(drop)
     })
-}
-
-fn open_port(cluster: &Cluster) -> Result<()> {
-    let rule =
-        json!({ "IpProtocol": "tcp", "FromPort": PORT, "ToPort": PORT, "IpRanges": [{ "CidrIp": "10.0.0.0/16" }] });
-    let request = json!({ "GroupId": SECURITY_GROUP, "IpPermissions": [rule] });
-    let opened = cluster.world.simulator.call("ec2", "AuthorizeSecurityGroupIngress", request);
-    opened.map(drop).map_err(|error| anyhow::anyhow!("{error}"))
 }
 
 /// Writes TPC-H's tables to the schema `tpch`, and those of the dashboard to `shop`, where they have a partition for
@@ -114,33 +106,13 @@ fn start_other(cluster: &Cluster, settings: &str) -> Result<String> {
     nodes.iter().try_for_each(|node| cluster.world.on(node, "python3", &arguments).map(drop))?;
     let (url, mut wait) = (format!("http://{address}:{PORT}"), Wait::new(&cluster.world));
     let count = "SELECT count(*) FROM system.runtime.nodes WHERE state = 'active'";
-    while query(&url, "lake", count).ok() != Some(vec![json!([nodes.len()])]) {
+    while query(&url, count, LIMIT).ok() != Some(vec![json!([nodes.len()])]) {
         wait.pause("the other Trino does not start")?;
     }
     Ok(url)
 }
 
-fn query(url: &str, catalog: &str, sql: &str) -> Result<Vec<Value>> {
-    let session = ["-HX-Trino-User:test", &format!("-HX-Trino-Catalog:{catalog}"), "-HX-Trino-Schema:tpch"];
-    let mut rows = query_as(&session, url, sql, LIMIT)?;
-    // Rows with equal sort keys come in any order.
-    rows.sort_by_key(Value::to_string);
-    Ok(rows)
-}
-
 impl Comparison<'_> {
-    /// Runs the same on both in shuffled order, and compares the answers.
-    fn on_both(&self, seed: (usize, usize), run: impl Fn(&str) -> Result<Vec<Value>>) -> Result<Round> {
-        let (mut round, mut answers) = (Round::default(), [Vec::new(), Vec::new()]);
-        for side in shuffled(seed, [0, 1]) {
-            let (begun, processor) = (Instant::now(), time_of_java());
-            answers[side] = run(&self.urls[side]).map_err(|error| self.cluster.with_logs(&error))?;
-            round[side] = (begun.elapsed().as_secs_f64(), time_of_java().saturating_sub(processor).as_secs_f64());
-        }
-        ensure!(answers[0] == answers[1] && !answers[0].is_empty(), "the answers are {answers:?}");
-        Ok(round)
-    }
-
     fn add(&mut self, row: &str, round: Round) {
         self.rows.entry(row.to_owned()).or_default().push(round);
     }
@@ -154,7 +126,7 @@ impl Comparison<'_> {
             Ok(serde_json::from_str(&printed.stdout)?)
         };
         for number in 0..rounds(FIRST_ROUNDS) + rounds(ROUNDS) {
-            let round = self.on_both((number, 0), load)?;
+            let round = cost::of_both(self.cluster, &self.urls, (number, 0), load)?;
             if number >= rounds(FIRST_ROUNDS) {
                 self.add("warm dashboard", round);
             }
@@ -164,15 +136,16 @@ impl Comparison<'_> {
 
     /// Each round has new tables.
     fn scans(&mut self, tables: &Tables<'_>) -> Result<()> {
-        let (large, small) = (tables.file_of(LARGE_ROWS)?.times(3), tables.file_of(3_500)?.times(150));
+        let (large, small) = large_and_small(tables)?;
         let works = [("full scan", Work::Full), ("selective scan", Work::Selective), ("small files", Work::Small)];
         for number in 0..usize::from(is_measuring()) + rounds(ROUNDS) {
             for (at, (name, work)) in works.into_iter().enumerate() {
                 for (catalog, format) in [("hive", "Hive"), ("lake", "Iceberg")] {
                     let table = tables.with(if work == Work::Small { &small } else { &large }, catalog, REMOTE)?;
-                    let sql = read(work, &format!("bench.{table}"));
+                    let sql = read(work, &format!("{catalog}.bench.{table}"));
                     for run in ["cold", "warm"] {
-                        let round = self.on_both((number, at), |url| query(url, catalog, &sql))?;
+                        let round =
+                            cost::of_both(self.cluster, &self.urls, (number, at), |url| query(url, &sql, LIMIT))?;
                         if number > 0 || !is_measuring() {
                             self.add(&format!("{run} {name}, {format}"), round);
                         }
@@ -190,11 +163,7 @@ impl Comparison<'_> {
         let warm_up = std::iter::repeat_n((first, ""), usize::from(is_measuring()));
         let warm = std::iter::repeat_n(("lake", "warm TPC-H"), rounds(TPCH_ROUNDS));
         for (number, (catalog, row)) in warm_up.chain([("lake", row)]).chain(warm).enumerate() {
-            let mut sum = Round::default();
-            for one in &queries {
-                let round = self.on_both((number, one.number), |url| query(url, catalog, &one.sql))?;
-                sum = [0, 1].map(|side| (sum[side].0 + round[side].0, sum[side].1 + round[side].1));
-            }
+            let sum = tpch::round_on_both(self.cluster, &self.urls, &queries, number, (catalog, "tpch"))?;
             if !row.is_empty() {
                 self.add(row, sum);
             }
@@ -205,12 +174,14 @@ impl Comparison<'_> {
     /// Prints the round with the median ratio, and the lowest and highest ratio.
     fn print(&mut self, other: &str) {
         println!("against {other}\n{:30} seconds  other's  ratio               ratio of CPU time", "");
-        let ratio = |round: &Round| round[0].0 / round[1].0;
+        let ratio = |round: &Round| round[0].seconds / round[1].seconds;
         for (row, rounds) in &mut self.rows {
             rounds.sort_by(|one, other| ratio(one).total_cmp(&ratio(other)));
             let [lowest, median, highest] = [0, rounds.len() / 2, rounds.len() - 1].map(|at| &rounds[at]);
             let ratios = format!("{:.2} [{:.2}, {:.2}]", ratio(median), ratio(lowest), ratio(highest));
-            println!("{row:30} {:7.2} {:8.2}  {ratios}   {:.2}", median[0].0, median[1].0, median[0].1 / median[1].1);
+            let [own, other] = median;
+            let of_processor = own.processor_seconds / other.processor_seconds;
+            println!("{row:30} {:7.2} {:8.2}  {ratios}   {of_processor:.2}", own.seconds, other.seconds);
         }
     }
 }

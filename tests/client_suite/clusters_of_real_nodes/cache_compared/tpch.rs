@@ -206,3 +206,24 @@ fn print(round: &str, costs: &BTreeMap<Way, Vec<Cost>>) {
         );
     }
 }
+
+/// Runs each query on two clusters, in this catalog and schema. Returns the sums of the costs.
+pub fn round_on_both(
+    cluster: &Cluster,
+    urls: &[String; 2],
+    queries: &[Query],
+    round: usize,
+    (catalog, schema): (&str, &str),
+) -> Result<[Cost; 2]> {
+    let session =
+        ["-HX-Trino-User:test", &format!("-HX-Trino-Catalog:{catalog}"), &format!("-HX-Trino-Schema:{schema}")];
+    let mut sums = [Cost::default(); 2];
+    for query in queries {
+        let costs =
+            cost::of_both(cluster, urls, (round, query.number), |url| query_as(&session, url, &query.sql, LIMIT));
+        let [one, other] = costs.with_context(|| format!("query {}", query.number))?;
+        sums[0] += one;
+        sums[1] += other;
+    }
+    Ok(sums)
+}

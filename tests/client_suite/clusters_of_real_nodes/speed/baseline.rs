@@ -4,12 +4,11 @@
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Result, ensure};
 use real_clients::node_packages;
 use real_clients::pulumi::{DESTROY, UP};
 use starburst_tests::real::load::{Driver, Load};
 use starburst_tests::real::origin::Origin;
-use starburst_tests::real::program::WORKERS;
 use starburst_tests::real::{Cluster, Options, Program};
 
 use super::super::cache_compared::tables::S3;
@@ -66,32 +65,17 @@ pub fn benchmark(base: &Path) -> Result<()> {
 fn measure(cluster: &Cluster, base: &Path, program: Program) -> Result<Figures> {
     cluster.set_program(program)?;
     let begun = SystemTime::now();
-    let ((answered, created), boots) = boots::during(base, || {
-        std::thread::scope(|scope| {
-            let up = scope.spawn(|| cluster.act(UP).map(|()| SystemTime::now()));
-            let answered = workers::first_answer(cluster, || up.is_finished());
-            let created = up.join().map_err(|_| anyhow!("the create panicked"))??;
-            Ok((answered?, created))
-        })
-    })?;
+    let ([answered, created], boots) = boots::during(base, || workers::answer_during(cluster, || cluster.act(UP)))?;
     for role in ["coordinator", "worker"] {
         cluster.nodes(role).iter().for_each(|id| boots[id].print(&format!("the first {role}")));
     }
     let load = Load { drivers: vec![Driver::Python], ..workers::orders(cluster)? };
-    cluster.set(WORKERS, 2)?;
-    let mut joining = [Duration::ZERO; 2];
-    let seen = load.during(|| {
-        let ((), mut boots) = boots::during(base, || cluster.act(UP))?;
-        let (worker, boot) = boots.pop_first().context("no worker was launched")?;
-        boot.print("a worker that joins");
-        joining = [workers::first_task(cluster, &worker)?.duration_since(boot.launched())?, boot.duration()?];
-        Ok(())
-    })?;
-    let slowest = seen.longest_gap.div_duration_f64(seen.median());
-    seen.all_answered()?;
+    let joined = workers::join(cluster, base, &load)?;
+    let slowest = joined.slowest();
+    joined.seen.all_answered()?;
     cluster.delete_hooks();
     cluster.act(DESTROY)?;
     let [answered, created] = [answered.duration_since(begun)?, created.duration_since(begun)?];
-    let times = [answered, created, LAUNCH + joining[0], LAUNCH + joining[1]].map(|time| time.as_secs_f64());
+    let times = [answered, created, LAUNCH + joined.first_task, LAUNCH + joined.boot].map(|time| time.as_secs_f64());
     Ok([times[0], times[1], times[2], times[3], slowest])
 }

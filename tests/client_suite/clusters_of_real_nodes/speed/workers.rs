@@ -33,11 +33,25 @@ struct Figures {
     up_to_answer: Duration,
     /// From a worker's launch to its first finished task.
     first_worker: Duration,
-    joining_worker: Duration,
-    /// From the launch of that worker to its signal.
-    boot: Duration,
-    joining: Observation,
+    joined: Joined,
     replacing: Observation,
+}
+
+/// A worker that has joined others.
+#[derive(Default)]
+pub struct Joined {
+    worker: String,
+    /// From its launch to its first finished task, and to its signal.
+    pub first_task: Duration,
+    pub boot: Duration,
+    pub seen: Observation,
+}
+
+impl Joined {
+    /// Returns the time of the slowest query meanwhile, over the median.
+    pub fn slowest(&self) -> f64 {
+        self.seen.longest_gap.div_duration_f64(self.seen.median())
+    }
 }
 
 pub fn benchmark(base: &Path) -> Result<()> {
@@ -48,24 +62,19 @@ pub fn benchmark(base: &Path) -> Result<()> {
     create(cluster, base, &mut figures)?;
     let load = orders(cluster)?;
     // A second client would keep the two cores busy, and raise the median.
-    let worker = join(cluster, base, &Load { drivers: vec![Driver::Python], ..load.clone() }, &mut figures)?;
+    figures.joined = join(cluster, base, &Load { drivers: vec![Driver::Python], ..load.clone() })?;
     let check = |seen: &Observation| seen.clone().all_answered().map(drop);
-    step("join", || check(&figures.joining).and_then(|()| warmed_up(cluster, &worker)));
+    step("join", || check(&figures.joined.seen).and_then(|()| warmed_up(cluster, &figures.joined.worker)));
     step("replace", || replace(cluster, &load, &mut figures).and_then(|()| check(&figures.replacing)));
     print(&figures)?;
     cluster.world.end().map(drop)
 }
 
 fn create(cluster: &Cluster, base: &Path, figures: &mut Figures) -> Result<()> {
-    let (first_task, boots) = boots::during(base, || {
-        std::thread::scope(|scope| {
-            let begun = Instant::now();
-            let up = scope.spawn(move || cluster.up_and_query(FIRST_WORKERS).map(|()| begun.elapsed()));
-            let first_task = first_answer(cluster, || up.is_finished());
-            figures.up_to_answer = up.join().map_err(|_| anyhow!("the create panicked"))??;
-            first_task
-        })
-    })?;
+    let begun = SystemTime::now();
+    let ([first_task, ended], boots) =
+        boots::during(base, || answer_during(cluster, || cluster.up_and_query(FIRST_WORKERS)))?;
+    figures.up_to_answer = ended.duration_since(begun)?;
     let of_role = |role| cluster.nodes(role).iter().map(|id| &boots[id]).min_by_key(|boot| boot.launched());
     let worker = of_role("worker").context("a worker")?;
     figures.first_worker = first_task.duration_since(worker.launched())?;
@@ -78,8 +87,18 @@ fn create(cluster: &Cluster, base: &Path, figures: &mut Figures) -> Result<()> {
     Ok(())
 }
 
+/// Returns when the first query was answered, and when the create ended.
+pub fn answer_during(cluster: &Cluster, create: impl FnOnce() -> Result<()> + Send) -> Result<[SystemTime; 2]> {
+    std::thread::scope(|scope| {
+        let up = scope.spawn(|| create().map(|()| SystemTime::now()));
+        let answered = first_answer(cluster, || up.is_finished());
+        let ended = up.join().map_err(|_| anyhow!("the create panicked"))??;
+        Ok([answered?, ended])
+    })
+}
+
 /// Returns when a query that needs a worker was first answered. The coordinator holds it until one has registered.
-pub fn first_answer(cluster: &Cluster, is_created: impl Fn() -> bool) -> Result<SystemTime> {
+fn first_answer(cluster: &Cluster, is_created: impl Fn() -> bool) -> Result<SystemTime> {
     let mut wait = Wait::new(&cluster.world);
     loop {
         let is_last_try = is_created();
@@ -114,23 +133,23 @@ pub fn orders(cluster: &Cluster) -> Result<Load> {
     Ok(Load::of(&cluster.coordinator()?, sql, 15_000))
 }
 
-/// Returns the new worker.
-fn join(cluster: &Cluster, base: &Path, load: &Load, figures: &mut Figures) -> Result<String> {
-    let mut new = String::new();
-    cluster.set(WORKERS, FIRST_WORKERS + 1)?;
-    figures.joining = load.during(|| {
+/// Adds a worker under a load.
+pub fn join(cluster: &Cluster, base: &Path, load: &Load) -> Result<Joined> {
+    let mut joined = Joined::default();
+    cluster.set(WORKERS, cluster.nodes("worker").len() + 1)?;
+    joined.seen = load.during(|| {
         let begun = Instant::now();
         let ((), mut boots) = boots::during(base, || cluster.act(UP))?;
         println!("measured: {:.0?} to add a worker", begun.elapsed());
         let (worker, boot) = boots.pop_first().context("no worker was launched")?;
         boot.print("a worker that joins");
-        figures.boot = boot.duration()?;
-        figures.joining_worker = first_task(cluster, &worker)?.duration_since(boot.launched())?;
-        new = worker;
+        joined.boot = boot.duration()?;
+        joined.first_task = first_task(cluster, &worker)?.duration_since(boot.launched())?;
+        joined.worker = worker;
         Ok(())
     })?;
-    println!("measured: {:.0?} to the first task; {}", figures.joining_worker, figures.joining);
-    Ok(new)
+    println!("measured: {:.0?} to the first task; {}", joined.first_task, joined.seen);
+    Ok(joined)
 }
 
 /// Checks that only the joining worker has warmed up.
@@ -141,7 +160,7 @@ fn warmed_up(cluster: &Cluster, worker: &str) -> Result<()> {
 }
 
 /// Waits until a worker has read files for five queries. Returns when it finished its first task for any query.
-pub fn first_task(cluster: &Cluster, worker: &str) -> Result<SystemTime> {
+fn first_task(cluster: &Cluster, worker: &str) -> Result<SystemTime> {
     let sql = format!(
         r#"SELECT count_if(physical_input_bytes > 0), to_unixtime(min(t."end"))
            FROM system.runtime.tasks t JOIN system.runtime.queries USING (query_id)
@@ -187,12 +206,12 @@ fn forty_workers(boot: Duration) -> Result<Duration> {
 }
 
 fn print(figures: &Figures) -> Result<()> {
-    let slowest = figures.joining.longest_gap.div_duration_f64(figures.joining.median());
+    let slowest = figures.joined.slowest();
     println!("measured: the slowest query while a worker joins takes {slowest:.1} times the median");
     for (name, time) in [
-        ("to replace 40 workers, in the simulator's time", forty_workers(figures.boot)?),
+        ("to replace 40 workers, in the simulator's time", forty_workers(figures.joined.boot)?),
         ("from a first worker's launch to its first task", figures.first_worker),
-        ("for the same on a worker that joins others", figures.joining_worker),
+        ("for the same on a worker that joins others", figures.joined.first_task),
         ("from `pulumi up` to the first answer", figures.up_to_answer),
     ] {
         println!("measured: {} s {name}", time.as_secs());

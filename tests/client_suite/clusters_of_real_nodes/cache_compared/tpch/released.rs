@@ -1,19 +1,15 @@
 //! What the workarounds and guards cost. A cluster of template version 6 runs beside a current one, and both read the
 //! same files. A measurement uses scale 1.
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use fake_aws::seed::BUCKET;
 use real_clients::pulumi::UP;
-use serde_json::Value;
 use starburst_tests::real::program::CACHE_PERCENT;
-use starburst_tests::real::query::query_as;
 use starburst_tests::real::{Cluster, Options, Program};
 use starburst_tests::support::released;
 
 use super::super::super::{is_measuring, on_real_nodes_with};
-use super::super::cost;
-use super::super::rounds::shuffled;
-use super::{LIMIT, Query, TABLES, generator, queries};
+use super::{TABLES, generator, queries, round_on_both};
 
 const MEMORY: u64 = 16;
 const VERSION: u32 = 6;
@@ -41,28 +37,12 @@ fn beside_version_6() -> Result<()> {
             }
             let queries = queries()?;
             for round in 0..rounds {
-                let [current, old] = seconds_of_round(cluster, &urls, &queries, round)?;
+                let [current, old] =
+                    round_on_both(cluster, &urls, &queries, round, ("lake", "bench"))?.map(|cost| cost.seconds);
                 let kind = if round < FIRST_ROUNDS { "warm-up" } else { "measured" };
                 println!("{kind}: {current:.1} s, and {old:.1} s with version {VERSION}: {:.3}", current / old);
             }
             cluster.world.end().map(drop)
         },
     )
-}
-
-/// Runs each query on both clusters, and compares their answers.
-fn seconds_of_round(cluster: &Cluster, urls: &[String; 2], queries: &[Query], round: usize) -> Result<[f64; 2]> {
-    let session = ["-HX-Trino-User:test", "-HX-Trino-Catalog:lake", "-HX-Trino-Schema:bench"];
-    let mut seconds = [0.0; 2];
-    for query in queries {
-        let mut answers = [Vec::new(), Vec::new()];
-        for side in shuffled((round, query.number), [0, 1]) {
-            let (mut rows, cost) = cost::of_call(cluster, || query_as(&session, &urls[side], &query.sql, LIMIT))?;
-            rows.sort_by_key(Value::to_string);
-            answers[side] = rows;
-            seconds[side] += cost.seconds;
-        }
-        ensure!(answers[0] == answers[1], "the answers to query {} differ", query.number);
-    }
-    Ok(seconds)
 }
