@@ -15,7 +15,7 @@ const MEMORY: u64 = 16;
 const VERSION: u32 = 6;
 /// They fill the caches, and warm up the JIT compilers.
 const FIRST_ROUNDS: usize = 2;
-const MEASURED_ROUNDS: usize = 4;
+const MEASURED_ROUNDS: usize = 8;
 
 #[test(slow)]
 fn beside_version_6() -> Result<()> {
@@ -36,13 +36,23 @@ fn beside_version_6() -> Result<()> {
                 cluster.query(&format!("CREATE TABLE lake.bench.{table} AS TABLE gen.{scale}.{table}"))?;
             }
             let queries = queries()?;
+            let mut total = [0.0; 2];
             for round in 0..rounds {
                 let [current, old] =
                     round_on_both(cluster, &urls, &queries, round, ("lake", "bench"))?.map(|cost| cost.seconds);
-                let kind = if round < FIRST_ROUNDS { "warm-up" } else { "measured" };
-                println!("{kind}: {current:.1} s, and {old:.1} s with version {VERSION}: {:.3}", current / old);
+                print(if round < FIRST_ROUNDS { "warm-up" } else { "measured" }, [current, old]);
+                if round >= FIRST_ROUNDS {
+                    total = [total[0] + current, total[1] + old];
+                }
+            }
+            if is_measuring() {
+                print("in all", total);
             }
             cluster.world.end().map(drop)
         },
     )
+}
+
+fn print(kind: &str, [current, old]: [f64; 2]) {
+    println!("{kind}: {current:.1} s, and {old:.1} s with version {VERSION}: {:.3}", current / old);
 }
