@@ -13,6 +13,7 @@ use real_clients::python::Environment;
 use real_clients::{command, pulumi::UP};
 use serde_json::json;
 use starburst_core::template::releases;
+use starburst_tests::real::processes::{time_of_java, time_of_java_threads};
 use starburst_tests::real::program::{CACHE_PERCENT, WORKERS};
 use starburst_tests::real::query::query;
 use starburst_tests::real::s3::Link;
@@ -28,12 +29,16 @@ use super::tpch;
 
 const MEMORY: u64 = 20;
 const PORT: u16 = 8090;
+/// A trial is compared with a new copy of our Trino. The cluster's own would be warmer from the trials before.
+const PORT_OF_COPY: u16 = 8091;
 const USERS: &str = "4";
 const LIMIT: Duration = Duration::from_secs(600);
 /// Rounds that only warm up the JIT compilers, and measured ones.
-const FIRST_ROUNDS: usize = 2;
+const FIRST_ROUNDS: usize = 5;
 const ROUNDS: usize = 5;
 const TPCH_ROUNDS: usize = 3;
+/// The names of Java's threads that compile, and of those that collect garbage.
+const THREADS: [&[&str]; 2] = [&["C1 Compiler", "C2 Compiler"], &["GC Thread", "G1 ", "VM Thread"]];
 
 /// The costs on the default cluster and on the other.
 type Round = [Cost; 2];
@@ -53,11 +58,13 @@ fn queries_against_baseline() -> Result<()> {
         let options = Options { usual_java: is_measuring(), engine_heap: 2400, ..Options::default() };
         let cluster = &Cluster::with(base, options, program.with(WORKERS, 2).with(CACHE_PERCENT, 20))?;
         cluster.act(UP)?;
-        cluster.open_port(PORT, "10.0.0.0/16")?;
+        [PORT, PORT_OF_COPY].into_iter().try_for_each(|port| cluster.open_port(port, "10.0.0.0/16"))?;
         let tables = Tables::new(cluster, base)?;
         let trials = std::env::var("STARBURST_SCENARIO").unwrap_or_default();
         for trial in trials.split(';') {
-            let urls = [cluster.coordinator()?, start_other(cluster, trial)?];
+            let own =
+                if trial.is_empty() { cluster.coordinator() } else { start_other(cluster, PORT_OF_COPY, "-server") };
+            let urls = [own?, start_other(cluster, PORT, trial)?];
             let mut comparison = Comparison { cluster, urls, rows: BTreeMap::new() };
             step("dashboard", || create_tables(cluster).and_then(|()| comparison.dashboard()));
             step("scans", || comparison.scans(&tables));
@@ -92,24 +99,36 @@ fn create_tables(cluster: &Cluster) -> Result<()> {
 }
 
 /// Starts stock Trino, or else our own with more settings. Returns its URL once it has all workers.
-fn start_other(cluster: &Cluster, settings: &str) -> Result<String> {
+fn start_other(cluster: &Cluster, port: u16, settings: &str) -> Result<String> {
     let unpacked = Unpacked::of_mirror()?;
     let stock =
         unpacked.folder(&releases::file(DEFAULT_RELEASE)).and_then(Path::to_str).context("Trino is unpacked")?;
     let archive = if settings.is_empty() { stock } else { "/opt/starburst/presto" };
     let coordinator = cluster.active()?;
     let address = cluster.world.interfaces().into_iter().find(|one| cluster.world.holder(one) == coordinator);
-    let (address, port) = (address.context("the coordinator has a slot")?, PORT.to_string());
+    let (address, port) = (address.context("the coordinator has a slot")?, port.to_string());
     let mut arguments = vec!["-c", include_str!("stock/server.py"), archive, &port, &address];
     arguments.extend(settings.split_whitespace());
     let nodes = [cluster.nodes("coordinator"), cluster.nodes("worker")].concat();
     nodes.iter().try_for_each(|node| cluster.world.on(node, "python3", &arguments).map(drop))?;
-    let (url, mut wait) = (format!("http://{address}:{PORT}"), Wait::new(&cluster.world));
+    let (url, mut wait) = (format!("http://{address}:{port}"), Wait::new(&cluster.world));
     let count = "SELECT count(*) FROM system.runtime.nodes WHERE state = 'active'";
     while query(&url, count, LIMIT).ok() != Some(vec![json!([nodes.len()])]) {
         wait.pause("the other Trino does not start")?;
     }
     Ok(url)
+}
+
+/// Runs a round, and prints where Java has spent its time on both sides together.
+fn profiled(name: &str, run: impl FnOnce() -> Result<Round>) -> Result<Round> {
+    let (all, parts) = (time_of_java(), THREADS.map(time_of_java_threads));
+    let round = run()?;
+    let all = time_of_java().saturating_sub(all);
+    let [compilers, collector] =
+        [0, 1].map(|at| 100.0 * time_of_java_threads(THREADS[at]).saturating_sub(parts[at]).div_duration_f64(all));
+    let [own, other] = round.map(|cost| cost.seconds);
+    println!("{name}: {own:.1} s and {other:.1} s; JIT compilers {compilers:.0} %, collector {collector:.0} %");
+    Ok(round)
 }
 
 impl Comparison<'_> {
@@ -126,7 +145,7 @@ impl Comparison<'_> {
             Ok(serde_json::from_str(&printed.stdout)?)
         };
         for number in 0..rounds(FIRST_ROUNDS) + rounds(ROUNDS) {
-            let round = cost::of_both(self.cluster, &self.urls, (number, 0), load)?;
+            let round = profiled("dashboard", || cost::of_both(self.cluster, &self.urls, (number, 0), load))?;
             if number >= rounds(FIRST_ROUNDS) {
                 self.add("warm dashboard", round);
             }
@@ -159,11 +178,15 @@ impl Comparison<'_> {
     /// The JIT compilers warm up on a catalog without a cache, so that the first measured round finds the cache empty.
     fn tpch(&mut self, is_cold: bool) -> Result<()> {
         let queries = tpch::queries()?;
-        let (first, row) = if is_cold { ("plain_lake", "cold TPC-H") } else { ("lake", "") };
-        let warm_up = std::iter::repeat_n((first, ""), usize::from(is_measuring()));
+        let measured = usize::from(is_measuring());
+        let cold =
+            std::iter::repeat_n(("plain_lake", ""), measured).chain([("lake", "cold TPC-H")]).filter(|_| is_cold);
+        let warm_up = std::iter::repeat_n(("lake", ""), measured * FIRST_ROUNDS);
         let warm = std::iter::repeat_n(("lake", "warm TPC-H"), rounds(TPCH_ROUNDS));
-        for (number, (catalog, row)) in warm_up.chain([("lake", row)]).chain(warm).enumerate() {
-            let sum = tpch::round_on_both(self.cluster, &self.urls, &queries, number, (catalog, "tpch"))?;
+        for (number, (catalog, row)) in cold.chain(warm_up).chain(warm).enumerate() {
+            let sum = profiled("TPC-H", || {
+                tpch::round_on_both(self.cluster, &self.urls, &queries, number, (catalog, "tpch"))
+            })?;
             if !row.is_empty() {
                 self.add(row, sum);
             }
