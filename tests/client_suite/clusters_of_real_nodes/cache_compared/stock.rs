@@ -29,13 +29,12 @@ use super::tpch;
 
 const MEMORY: u64 = 20;
 const PORT: u16 = 8090;
-/// A trial is compared with a new copy of our Trino. The cluster's own would be warmer from the trials before.
-const PORT_OF_COPY: u16 = 8091;
 const USERS: &str = "4";
 const LIMIT: Duration = Duration::from_secs(600);
 /// Rounds that only warm up the JIT compilers, and measured ones.
-const FIRST_ROUNDS: usize = 5;
+const FIRST_ROUNDS: usize = 2;
 const ROUNDS: usize = 5;
+const FIRST_TPCH_ROUNDS: usize = 5;
 const TPCH_ROUNDS: usize = 3;
 /// The names of Java's threads that compile, and of those that collect garbage.
 const THREADS: [&[&str]; 2] = [&["C1 Compiler", "C2 Compiler"], &["GC Thread", "G1 ", "VM Thread"]];
@@ -58,19 +57,16 @@ fn queries_against_baseline() -> Result<()> {
         let options = Options { usual_java: is_measuring(), engine_heap: 2400, ..Options::default() };
         let cluster = &Cluster::with(base, options, program.with(WORKERS, 2).with(CACHE_PERCENT, 20))?;
         cluster.act(UP)?;
-        [PORT, PORT_OF_COPY].into_iter().try_for_each(|port| cluster.open_port(port, "10.0.0.0/16"))?;
+        cluster.open_port(PORT, "10.0.0.0/16")?;
         let tables = Tables::new(cluster, base)?;
-        let trials = std::env::var("STARBURST_SCENARIO").unwrap_or_default();
-        for trial in trials.split(';') {
-            let own =
-                if trial.is_empty() { cluster.coordinator() } else { start_other(cluster, PORT_OF_COPY, "-server") };
-            let urls = [own?, start_other(cluster, PORT, trial)?];
-            let mut comparison = Comparison { cluster, urls, rows: BTreeMap::new() };
-            step("dashboard", || create_tables(cluster).and_then(|()| comparison.dashboard()));
-            step("scans", || comparison.scans(&tables));
-            step("tpch", || create_tables(cluster).and_then(|()| comparison.tpch(trial.is_empty())));
-            comparison.print(if trial.is_empty() { "stock Trino" } else { trial });
-        }
+        // One trial for each cluster: in a second one, the cluster's own Trino would be the warmer.
+        let trial = std::env::var("STARBURST_SCENARIO").unwrap_or_default();
+        let urls = [cluster.coordinator()?, start_other(cluster, &trial)?];
+        let mut comparison = Comparison { cluster, urls, rows: BTreeMap::new() };
+        step("dashboard", || create_tables(cluster).and_then(|()| comparison.dashboard()));
+        step("scans", || comparison.scans(&tables));
+        step("tpch", || create_tables(cluster).and_then(|()| comparison.tpch(trial.is_empty())));
+        comparison.print(if trial.is_empty() { "stock Trino" } else { &trial });
         cluster.world.end().map(drop)
     })
 }
@@ -99,19 +95,19 @@ fn create_tables(cluster: &Cluster) -> Result<()> {
 }
 
 /// Starts stock Trino, or else our own with more settings. Returns its URL once it has all workers.
-fn start_other(cluster: &Cluster, port: u16, settings: &str) -> Result<String> {
+fn start_other(cluster: &Cluster, settings: &str) -> Result<String> {
     let unpacked = Unpacked::of_mirror()?;
     let stock =
         unpacked.folder(&releases::file(DEFAULT_RELEASE)).and_then(Path::to_str).context("Trino is unpacked")?;
     let archive = if settings.is_empty() { stock } else { "/opt/starburst/presto" };
     let coordinator = cluster.active()?;
     let address = cluster.world.interfaces().into_iter().find(|one| cluster.world.holder(one) == coordinator);
-    let (address, port) = (address.context("the coordinator has a slot")?, port.to_string());
+    let (address, port) = (address.context("the coordinator has a slot")?, PORT.to_string());
     let mut arguments = vec!["-c", include_str!("stock/server.py"), archive, &port, &address];
     arguments.extend(settings.split_whitespace());
     let nodes = [cluster.nodes("coordinator"), cluster.nodes("worker")].concat();
     nodes.iter().try_for_each(|node| cluster.world.on(node, "python3", &arguments).map(drop))?;
-    let (url, mut wait) = (format!("http://{address}:{port}"), Wait::new(&cluster.world));
+    let (url, mut wait) = (format!("http://{address}:{PORT}"), Wait::new(&cluster.world));
     let count = "SELECT count(*) FROM system.runtime.nodes WHERE state = 'active'";
     while query(&url, count, LIMIT).ok() != Some(vec![json!([nodes.len()])]) {
         wait.pause("the other Trino does not start")?;
@@ -181,7 +177,7 @@ impl Comparison<'_> {
         let measured = usize::from(is_measuring());
         let cold =
             std::iter::repeat_n(("plain_lake", ""), measured).chain([("lake", "cold TPC-H")]).filter(|_| is_cold);
-        let warm_up = std::iter::repeat_n(("lake", ""), measured * FIRST_ROUNDS);
+        let warm_up = std::iter::repeat_n(("lake", ""), measured * FIRST_TPCH_ROUNDS);
         let warm = std::iter::repeat_n(("lake", "warm TPC-H"), rounds(TPCH_ROUNDS));
         for (number, (catalog, row)) in cold.chain(warm_up).chain(warm).enumerate() {
             let sum = profiled("TPC-H", || {
