@@ -34,8 +34,9 @@ const LIMIT: Duration = Duration::from_secs(600);
 /// Rounds that only warm up the JIT compilers, and measured ones.
 const FIRST_ROUNDS: usize = 2;
 const ROUNDS: usize = 5;
-const FIRST_TPCH_ROUNDS: usize = 5;
 const TPCH_ROUNDS: usize = 3;
+/// Until then, the compilers' progress would hide what a setting changes.
+const FIRST_ROUNDS_OF_TRIAL: usize = 5;
 /// The names of Java's threads that compile, and of those that collect garbage.
 const THREADS: [&[&str]; 2] = [&["C1 Compiler", "C2 Compiler"], &["GC Thread", "G1 ", "VM Thread"]];
 
@@ -175,11 +176,13 @@ impl Comparison<'_> {
     fn tpch(&mut self, is_cold: bool) -> Result<()> {
         let queries = tpch::queries()?;
         let measured = usize::from(is_measuring());
-        let cold =
-            std::iter::repeat_n(("plain_lake", ""), measured).chain([("lake", "cold TPC-H")]).filter(|_| is_cold);
-        let warm_up = std::iter::repeat_n(("lake", ""), measured * FIRST_TPCH_ROUNDS);
+        let first = if is_cold {
+            [vec![("plain_lake", ""); measured], vec![("lake", "cold TPC-H")]].concat()
+        } else {
+            vec![("lake", ""); measured * FIRST_ROUNDS_OF_TRIAL]
+        };
         let warm = std::iter::repeat_n(("lake", "warm TPC-H"), rounds(TPCH_ROUNDS));
-        for (number, (catalog, row)) in cold.chain(warm_up).chain(warm).enumerate() {
+        for (number, (catalog, row)) in first.into_iter().chain(warm).enumerate() {
             let sum = profiled("TPC-H", || {
                 tpch::round_on_both(self.cluster, &self.urls, &queries, number, (catalog, "tpch"))
             })?;
