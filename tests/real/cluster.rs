@@ -4,8 +4,7 @@ use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, anyhow, ensure};
-use fake_aws::seed::SECURITY_GROUP;
+use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use super::{Options, Program, RealWorld, Wait, query};
@@ -100,15 +99,6 @@ impl Cluster {
         let request = serde_json::json!({ "InstanceId": node, "ShouldDecrementDesiredCapacity": false });
         let response = self.world.simulator.call("autoscaling", "TerminateInstanceInAutoScalingGroup", request);
         response.map(drop).map_err(|error| anyhow::anyhow!("{error}"))
-    }
-
-    /// Opens a port in the account's own security group, which a program can name in `network.securityGroupIds`.
-    pub fn open_port(&self, port: u16, network: &str) -> Result<()> {
-        let rule =
-            json!({ "IpProtocol": "tcp", "FromPort": port, "ToPort": port, "IpRanges": [{ "CidrIp": network }] });
-        let request = json!({ "GroupId": SECURITY_GROUP, "IpPermissions": [rule] });
-        let opened = self.world.simulator.call("ec2", "AuthorizeSecurityGroupIngress", request);
-        opened.map(drop).map_err(|error| anyhow!("{error}"))
     }
 
     /// Waits until a node's log has one of these texts, and returns the log.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 
-const PORT: u16 = 9083;
+pub const PORT: u16 = 9083;
 /// Timeout for one response.
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// Header of a call in protocol version 1.

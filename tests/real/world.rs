@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::{Context, Result};
-use serde_json::Value;
+use anyhow::{Context, Result, anyhow};
+use serde_json::{Value, json};
 
 use super::credentials::{self, Vault};
 use super::endpoint::{self, Services};
@@ -18,6 +18,7 @@ use super::unpacked::Unpacked;
 use super::web::Web;
 use super::{iam, image, machine, metadata, network};
 use fake_aws::resources::network::addresses;
+use fake_aws::seed::SECURITY_GROUP;
 use fake_aws::state::AccountRegion;
 use fake_aws::{self as fake, ACCOUNT, World, WorldConfig};
 use real_clients::node_packages;
@@ -170,6 +171,15 @@ impl RealWorld {
             }
         }
         Ok(answering)
+    }
+
+    /// Opens a port in the account's own security group, which a program can name in `network.securityGroupIds`.
+    pub fn open_port(&self, port: u16, network: &str) -> Result<()> {
+        let rule =
+            json!({ "IpProtocol": "tcp", "FromPort": port, "ToPort": port, "IpRanges": [{ "CidrIp": network }] });
+        let request = json!({ "GroupId": SECURITY_GROUP, "IpPermissions": [rule] });
+        let opened = self.simulator.call("ec2", "AuthorizeSecurityGroupIngress", request);
+        opened.map(drop).map_err(|error| anyhow!("{error}"))
     }
 
     /// Terminates an instance outside CloudFormation.

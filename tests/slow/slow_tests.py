@@ -144,7 +144,7 @@ def options() -> argparse.ArgumentParser:
     )
     parser.add_argument("--step", help="only this step of one test, and those that it needs; records nothing")
     parser.add_argument("--measure", action="store_true", help="all rounds of these benchmarks; records nothing")
-    parser.add_argument("--scenario", help="a seed or a list of steps for the test `soak`; records nothing")
+    parser.add_argument("--scenario", help="a seed or steps for `soak`, or a benchmark's settings; records nothing")
     return parser
 
 

@@ -30,7 +30,7 @@ fn prepared(base: &Path, options: Options, coordinators: u32, mode: Mode) -> Res
     secured.presto["authentication"].take();
     secured.presto["accessControl"].take();
     secured.sections = json!({ "catalogs": { "tpch": { "connector": { "name": "tpch" } } } });
-    secured.cluster.open_port(8080, "10.0.0.1/32")?;
+    secured.cluster.world.open_port(8080, "10.0.0.1/32")?;
     Ok(secured)
 }
 

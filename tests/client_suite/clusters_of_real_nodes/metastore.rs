@@ -83,14 +83,6 @@ fn is_created(world: &RealWorld, stack: &str) -> Result<bool> {
     Ok(status() == "CREATE_COMPLETE")
 }
 
-/// Such a stack admits only its own coordinators and workers. Other clients come in by the user's group.
-pub fn admit(world: &RealWorld, network: &str) -> Result<()> {
-    let rule =
-        json!({ "IpProtocol": "tcp", "FromPort": "9083", "ToPort": "9083", "IpRanges": [{ "CidrIp": network }] });
-    let opening = json!({ "GroupId": seed::SECURITY_GROUP, "IpPermissions": [rule] });
-    call(world, "ec2", "AuthorizeSecurityGroupIngress", opening).map(drop)
-}
-
 /// A stack of one node.
 struct Node {
     world: RealWorld,
@@ -100,7 +92,8 @@ impl Node {
     /// Creates the stack and waits for the node's signal. The flag is true if the boot succeeded.
     fn boot(world: RealWorld, own: &[(&str, &str)]) -> Result<(Self, bool)> {
         create(&world, STACK, own)?;
-        admit(&world, &format!("{}/32", real::network::HOST_ADDRESS))?;
+        // The stack admits only its own coordinators and workers.
+        world.open_port(thrift::PORT, &format!("{}/32", real::network::HOST_ADDRESS))?;
         let is_up = is_created(&world, STACK)?;
         Ok((Self { world }, is_up))
     }

@@ -12,12 +12,12 @@ use real_clients::pulumi::UP;
 use real_clients::{command, plugin};
 use serde_json::json;
 use starburst_tests::real::databases::{self, Database, Kind};
-use starburst_tests::real::{Cluster, Program, Wait};
+use starburst_tests::real::{Cluster, Program, Wait, thrift};
 
 use self::features::{Store, Topic};
 use super::alarms::{self, Published};
 use super::glue::DELTA_RELEASE;
-use super::metastore::{self, MARIADB, POSTGRESQL};
+use super::metastore::{MARIADB, POSTGRESQL};
 use super::steps::{required_step, step};
 
 /// A coordinator, a worker, three metastores and two databases.
@@ -79,7 +79,7 @@ fn features_work_with_each_metastore() -> Result<()> {
         cluster.world.put(BUCKET, &format!("alluxio/{PRELOADED}/first"), b"A folder needs a file.")?;
         let [postgresql, mysql] = kinds.map(|kind| Database::start(kind, &databases::find(kind)?));
         let (postgresql, mysql) = (postgresql?, mysql?);
-        metastore::admit(&cluster.world, "10.0.0.0/16")?;
+        cluster.world.open_port(thrift::PORT, "10.0.0.0/16")?;
         let uris = [POSTGRESQL.serve(&cluster.world, &postgresql)?, MARIADB.serve(&cluster.world, &mysql)?];
         let program = with_catalogs(program, "iceberg", &uris);
         cluster.set_program(with_catalogs(program.clone(), "hive", &uris))?;

@@ -50,16 +50,16 @@ pub fn measure(cluster: &Cluster, url: &str, sql: &str) -> Result<(Vec<Value>, C
     of_call(cluster, || query(url, sql))
 }
 
-/// Measures a call with two URLs in shuffled order, and compares the answers.
-pub fn of_both(
+/// Measures a call on two sides in shuffled order, and compares the answers.
+pub fn of_both<Side>(
     cluster: &Cluster,
-    urls: &[String; 2],
+    sides: &[Side; 2],
     seed: (usize, usize),
-    call: impl Fn(&str) -> Result<Vec<Value>>,
+    call: impl Fn(&Side) -> Result<Vec<Value>>,
 ) -> Result<[Cost; 2]> {
     let (mut costs, mut answers) = ([Cost::default(); 2], [Vec::new(), Vec::new()]);
     for side in shuffled(seed, [0, 1]) {
-        (answers[side], costs[side]) = of_call(cluster, || call(&urls[side]))?;
+        (answers[side], costs[side]) = of_call(cluster, || call(&sides[side]))?;
         // Rows with equal sort keys come in any order.
         answers[side].sort_by_key(Value::to_string);
     }

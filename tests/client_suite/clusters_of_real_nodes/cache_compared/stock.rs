@@ -1,5 +1,5 @@
 //! The default cluster against stock Trino, which runs beside it on the same nodes and reads the same tables. Both must
-//! give the same answers. `--scenario` takes settings to try instead: see `stock/server.py`.
+//! give the same answers. `--scenario` takes settings to try instead: those of `stock/server.py`, and `session:NAME=VALUE`.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -25,18 +25,18 @@ use super::super::{is_measuring, on_real_nodes, rounds};
 use super::cost::{self, Cost};
 use super::rounds::{Work, large_and_small, read};
 use super::tables::{REMOTE, S3, Tables};
-use super::tpch;
+use super::tpch::{self, Session};
 
 const MEMORY: u64 = 20;
+const SESSION: &str = "session:";
 const PORT: u16 = 8090;
 const USERS: &str = "4";
 const LIMIT: Duration = Duration::from_secs(600);
 /// Rounds that only warm up the JIT compilers, and measured ones.
-const FIRST_ROUNDS: usize = 2;
+const FIRST_ROUNDS: usize = 5;
 const ROUNDS: usize = 5;
+const FIRST_TPCH_ROUNDS: usize = 4;
 const TPCH_ROUNDS: usize = 3;
-/// Until then, the compilers' progress would hide what a setting changes.
-const FIRST_ROUNDS_OF_TRIAL: usize = 5;
 /// The names of Java's threads that compile, and of those that collect garbage.
 const THREADS: [&[&str]; 2] = [&["C1 Compiler", "C2 Compiler"], &["GC Thread", "G1 ", "VM Thread"]];
 
@@ -58,16 +58,23 @@ fn queries_against_baseline() -> Result<()> {
         let options = Options { usual_java: is_measuring(), engine_heap: 2400, ..Options::default() };
         let cluster = &Cluster::with(base, options, program.with(WORKERS, 2).with(CACHE_PERCENT, 20))?;
         cluster.act(UP)?;
-        cluster.open_port(PORT, "10.0.0.0/16")?;
+        cluster.world.open_port(PORT, "10.0.0.0/16")?;
         let tables = Tables::new(cluster, base)?;
         // One trial for each cluster: in a second one, the cluster's own Trino would be the warmer.
-        let trial = std::env::var("STARBURST_SCENARIO").unwrap_or_default();
+        let scenario = std::env::var("STARBURST_SCENARIO").unwrap_or_default();
+        let trial = Vec::from_iter(scenario.split_whitespace().filter(|word| !word.starts_with(SESSION)));
         let urls = [cluster.coordinator()?, start_other(cluster, &trial)?];
         let mut comparison = Comparison { cluster, urls, rows: BTreeMap::new() };
         step("dashboard", || create_tables(cluster).and_then(|()| comparison.dashboard()));
         step("scans", || comparison.scans(&tables));
-        step("tpch", || create_tables(cluster).and_then(|()| comparison.tpch(trial.is_empty())));
-        comparison.print(if trial.is_empty() { "stock Trino" } else { &trial });
+        step("tpch", || create_tables(cluster).and_then(|()| comparison.tpch()));
+        let other = trial.join(" ");
+        comparison.print(if trial.is_empty() { "stock Trino" } else { &other });
+        for property in scenario.split_whitespace().filter_map(|word| word.strip_prefix(SESSION)) {
+            create_tables(cluster)?;
+            comparison.try_property(property)?;
+            comparison.print(property);
+        }
         cluster.world.end().map(drop)
     })
 }
@@ -96,7 +103,7 @@ fn create_tables(cluster: &Cluster) -> Result<()> {
 }
 
 /// Starts stock Trino, or else our own with more settings. Returns its URL once it has all workers.
-fn start_other(cluster: &Cluster, settings: &str) -> Result<String> {
+fn start_other(cluster: &Cluster, settings: &[&str]) -> Result<String> {
     let unpacked = Unpacked::of_mirror()?;
     let stock =
         unpacked.folder(&releases::file(DEFAULT_RELEASE)).and_then(Path::to_str).context("Trino is unpacked")?;
@@ -105,7 +112,7 @@ fn start_other(cluster: &Cluster, settings: &str) -> Result<String> {
     let address = cluster.world.interfaces().into_iter().find(|one| cluster.world.holder(one) == coordinator);
     let (address, port) = (address.context("the coordinator has a slot")?, PORT.to_string());
     let mut arguments = vec!["-c", include_str!("stock/server.py"), archive, &port, &address];
-    arguments.extend(settings.split_whitespace());
+    arguments.extend(settings);
     let nodes = [cluster.nodes("coordinator"), cluster.nodes("worker")].concat();
     nodes.iter().try_for_each(|node| cluster.world.on(node, "python3", &arguments).map(drop))?;
     let (url, mut wait) = (format!("http://{address}:{PORT}"), Wait::new(&cluster.world));
@@ -135,7 +142,7 @@ impl Comparison<'_> {
 
     fn dashboard(&mut self) -> Result<()> {
         let python = Environment::Browser.bin()?.join("python");
-        let load = |url: &str| {
+        let load = |url: &String| {
             let mut client = Command::new(&python);
             client.env_clear().args(["-c", include_str!("stock/dashboard.py"), url, USERS]);
             let printed = command::run(client.args(include_str!("stock/dashboard.sql").lines()), LIMIT)?.success()?;
@@ -173,19 +180,13 @@ impl Comparison<'_> {
     }
 
     /// The JIT compilers warm up on a catalog without a cache, so that the first measured round finds the cache empty.
-    fn tpch(&mut self, is_cold: bool) -> Result<()> {
+    fn tpch(&mut self) -> Result<()> {
         let queries = tpch::queries()?;
-        let measured = usize::from(is_measuring());
-        let first = if is_cold {
-            [vec![("plain_lake", ""); measured], vec![("lake", "cold TPC-H")]].concat()
-        } else {
-            vec![("lake", ""); measured * FIRST_ROUNDS_OF_TRIAL]
-        };
-        let warm = std::iter::repeat_n(("lake", "warm TPC-H"), rounds(TPCH_ROUNDS));
-        for (number, (catalog, row)) in first.into_iter().chain(warm).enumerate() {
-            let sum = profiled("TPC-H", || {
-                tpch::round_on_both(self.cluster, &self.urls, &queries, number, (catalog, "tpch"))
-            })?;
+        let first = vec![("plain_lake", ""); usize::from(is_measuring()) * FIRST_TPCH_ROUNDS];
+        let warm = vec![("lake", "warm TPC-H"); rounds(TPCH_ROUNDS)];
+        for (number, (catalog, row)) in [first, vec![("lake", "cold TPC-H")], warm].concat().into_iter().enumerate() {
+            let sessions = self.urls.each_ref().map(|url| Session { url, catalog, schema: "tpch", property: "" });
+            let sum = profiled("TPC-H", || tpch::round_on_both(self.cluster, &sessions, &queries, number))?;
             if !row.is_empty() {
                 self.add(row, sum);
             }
@@ -193,11 +194,22 @@ impl Comparison<'_> {
         Ok(())
     }
 
-    /// Prints the round with the median ratio, and the lowest and highest ratio.
+    /// Both sides are the cluster's own Trino, so they are equally warm.
+    fn try_property(&mut self, property: &str) -> Result<()> {
+        let (queries, url) = (tpch::queries()?, &self.cluster.coordinator()?);
+        let sessions = ["", property].map(|property| Session { url, catalog: "lake", schema: "tpch", property });
+        for number in 0..rounds(TPCH_ROUNDS) {
+            let sum = profiled("TPC-H", || tpch::round_on_both(self.cluster, &sessions, &queries, number))?;
+            self.add("TPC-H", sum);
+        }
+        Ok(())
+    }
+
+    /// Prints the round with the median ratio, and the lowest and highest ratio. Then empties the table.
     fn print(&mut self, other: &str) {
         println!("against {other}\n{:30} seconds  other's  ratio               ratio of CPU time", "");
         let ratio = |round: &Round| round[0].seconds / round[1].seconds;
-        for (row, rounds) in &mut self.rows {
+        for (row, mut rounds) in std::mem::take(&mut self.rows) {
             rounds.sort_by(|one, other| ratio(one).total_cmp(&ratio(other)));
             let [lowest, median, highest] = [0, rounds.len() / 2, rounds.len() - 1].map(|at| &rounds[at]);
             let ratios = format!("{:.2} [{:.2}, {:.2}]", ratio(median), ratio(lowest), ratio(highest));

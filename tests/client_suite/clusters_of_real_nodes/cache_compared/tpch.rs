@@ -47,6 +47,24 @@ pub struct Query {
     answer: Vec<String>,
 }
 
+/// Where and how a query runs.
+#[derive(Clone, Copy)]
+pub struct Session<'a> {
+    pub url: &'a str,
+    pub catalog: &'a str,
+    pub schema: &'a str,
+    /// `NAME=VALUE`, or nothing.
+    pub property: &'a str,
+}
+
+impl Session<'_> {
+    fn run(&self, query: &Query) -> Result<Vec<Value>> {
+        let values = [("User", "test"), ("Catalog", self.catalog), ("Schema", self.schema), ("Session", self.property)];
+        let headers = values.map(|(name, value)| format!("-HX-Trino-{name}:{value}"));
+        query_as(&headers.each_ref().map(String::as_str), self.url, &query.sql, LIMIT)
+    }
+}
+
 #[test(slow)]
 fn all_queries() -> Result<()> {
     on_real_nodes(MEMORY, |base| {
@@ -117,9 +135,8 @@ fn run(cluster: &Cluster, scale: &str, way: Way, query: &Query) -> Result<(Vec<V
         Way::Plain => ("plain_lake", ""),
         Way::Local => ("plain_lake", "local_"),
     };
-    let (catalog, schema) = (format!("X-Trino-Catalog: {catalog}"), format!("X-Trino-Schema: {prefix}{scale}"));
-    let (url, session) = (cluster.coordinator()?, ["-H", "X-Trino-User: test", "-H", &catalog, "-H", &schema]);
-    cost::of_call(cluster, || query_as(&session, &url, &query.sql, LIMIT))
+    let session = Session { url: &cluster.coordinator()?, catalog, schema: &format!("{prefix}{scale}"), property: "" };
+    cost::of_call(cluster, || session.run(query))
 }
 
 fn check_answers(cluster: &Cluster, queries: &[Query]) -> Result<()> {
@@ -172,13 +189,13 @@ fn is_row(row: &Value, line: &str) -> bool {
 fn measure(cluster: &Cluster, queries: &[Query]) -> Result<()> {
     println!("TPC-H at scale 1              seconds  CPU s  requests     MB  time / no cache  time / local files");
     for round in 0..=WARM_ROUNDS {
-        let mut costs = BTreeMap::<Way, Vec<Cost>>::new();
+        let mut costs = BTreeMap::<Way, Cost>::new();
         let ways = vec![Way::Cached, Way::CachedWithoutLengths, Way::Plain, Way::Local];
         for query in queries {
             let mut answers = Vec::new();
             for way in shuffled((round, query.number), ways.clone()) {
                 let (mut rows, cost) = run(cluster, "sf1", way, query)?;
-                costs.entry(way).or_default().push(cost);
+                *costs.entry(way).or_default() += cost;
                 // Rows with equal sort keys come in any order.
                 rows.sort_by_key(Value::to_string);
                 answers.push(rows);
@@ -190,37 +207,31 @@ fn measure(cluster: &Cluster, queries: &[Query]) -> Result<()> {
     Ok(())
 }
 
-fn print(round: &str, costs: &BTreeMap<Way, Vec<Cost>>) {
-    let sum = |way: Way, figure: fn(&Cost) -> f64| costs[&way].iter().map(figure).sum::<f64>();
-    for way in costs.keys().copied() {
-        let seconds = |way| sum(way, |cost| cost.seconds);
+fn print(round: &str, costs: &BTreeMap<Way, Cost>) {
+    for (way, cost) in costs {
         println!(
             "{:29} {:7.1} {:6.1} {:9} {:6.0} {:16.2} {:19.2}",
             format!("{round}, {way:?}"),
-            seconds(way),
-            sum(way, |cost| cost.processor_seconds),
-            sum(way, |cost| cost.requests),
-            sum(way, |cost| cost.megabytes),
-            seconds(way) / seconds(Way::Plain),
-            seconds(way) / seconds(Way::Local),
+            cost.seconds,
+            cost.processor_seconds,
+            cost.requests,
+            cost.megabytes,
+            cost.seconds / costs[&Way::Plain].seconds,
+            cost.seconds / costs[&Way::Local].seconds,
         );
     }
 }
 
-/// Runs each query on two clusters, in this catalog and schema. Returns the sums of the costs.
+/// Runs each query in two sessions. Returns the sums of the costs.
 pub fn round_on_both(
     cluster: &Cluster,
-    urls: &[String; 2],
+    sessions: &[Session<'_>; 2],
     queries: &[Query],
     round: usize,
-    (catalog, schema): (&str, &str),
 ) -> Result<[Cost; 2]> {
-    let session =
-        ["-HX-Trino-User:test", &format!("-HX-Trino-Catalog:{catalog}"), &format!("-HX-Trino-Schema:{schema}")];
     let mut sums = [Cost::default(); 2];
     for query in queries {
-        let costs =
-            cost::of_both(cluster, urls, (round, query.number), |url| query_as(&session, url, &query.sql, LIMIT));
+        let costs = cost::of_both(cluster, sessions, (round, query.number), |session| session.run(query));
         let [one, other] = costs.with_context(|| format!("query {}", query.number))?;
         sums[0] += one;
         sums[1] += other;

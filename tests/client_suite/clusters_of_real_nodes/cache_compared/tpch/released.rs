@@ -9,7 +9,7 @@ use starburst_tests::real::{Cluster, Options, Program};
 use starburst_tests::support::released;
 
 use super::super::super::{is_measuring, on_real_nodes_with};
-use super::{TABLES, generator, queries, round_on_both};
+use super::{Session, TABLES, generator, queries, round_on_both};
 
 const MEMORY: u64 = 16;
 const VERSION: u32 = 6;
@@ -36,10 +36,10 @@ fn beside_version_6() -> Result<()> {
                 cluster.query(&format!("CREATE TABLE lake.bench.{table} AS TABLE gen.{scale}.{table}"))?;
             }
             let queries = queries()?;
+            let sessions = urls.each_ref().map(|url| Session { url, catalog: "lake", schema: "bench", property: "" });
             let mut total = [0.0; 2];
             for round in 0..rounds {
-                let [current, old] =
-                    round_on_both(cluster, &urls, &queries, round, ("lake", "bench"))?.map(|cost| cost.seconds);
+                let [current, old] = round_on_both(cluster, &sessions, &queries, round)?.map(|cost| cost.seconds);
                 print(if round < FIRST_ROUNDS { "warm-up" } else { "measured" }, [current, old]);
                 if round >= FIRST_ROUNDS {
                     total = [total[0] + current, total[1] + old];
