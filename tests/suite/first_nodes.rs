@@ -65,3 +65,17 @@ async fn one_failed_coordinator_fails_the_create_with_its_own_cause() -> Result<
     }
     Ok(())
 }
+
+#[tokio::test]
+async fn a_timeout_of_the_first_workers_names_the_log_of_the_coordinators() -> Result<()> {
+    for (silent, on_failure, is_named) in [("Coordinators", "rollback", true), ("Workers", "keep", false)] {
+        let program = with(named_cluster(), "/stack/onFailure", json!(on_failure));
+        let mut both = Both::new().await?;
+        both.terraform.simulator.node_fate(silent, NodeFate::Silent, 1);
+        let applied = both.terraform.failing_apply(&both.config(&program)).await?;
+        let errors: String = applied.diagnostics.iter().filter(|one| one.is_error).map(|one| one.text()).collect();
+        says(&errors, &["node-worker-INSTANCE"])?;
+        assert_eq!(errors.contains("node-coordinator-INSTANCE"), is_named, "{errors}");
+    }
+    Ok(())
+}

@@ -9,14 +9,18 @@ use crate::failure::{Cause, Message};
 use crate::ports::{StackEvent, ValidationFinding};
 use crate::stack::events::{failed_attempt, newest_attempt};
 use crate::stack::status::StackStatus;
-use crate::template::FAILED_COORDINATOR;
+use crate::template::{FAILED_COORDINATOR, WORKERS};
 
 /// The logical ID of the coordinators' group.
 pub const COORDINATORS: &str = "Coordinators";
+/// Prefix of the event reason for a node that is ready.
+pub const SUCCEEDED: &str = "Received SUCCESS signal with UniqueId ";
 const GROUP: &str = "AWS::AutoScaling::AutoScalingGroup";
 const LOG_GROUP: &str = "AWS::Logs::LogGroup";
 /// Appears in the reason of a stack that failed early validation. Source: aws/aws-emulator-evaluation-suite.
 const SEE_FINDINGS: &str = "Call DescribeEvents";
+/// Stands for the instance in the name of a log stream.
+const UNKNOWN_INSTANCE: &str = "INSTANCE";
 /// Maximum number of causes reported.
 const MAX_CAUSES: usize = 5;
 /// Maximum depth to which nested stacks are followed.
@@ -143,18 +147,30 @@ impl Diagnosis {
 /// Returns where the boot log of a group's nodes is. The rollback of a create removes it together with the nodes.
 fn boot_log(cause: &Cause, node: Option<&str>, events: &[StackEvent], fields: &Fields) -> Vec<Message> {
     let Some(role) = fields.role_of(&cause.logical_id) else { return Vec::new() };
-    let instance = node.or_else(|| instance_of(&cause.reason)).unwrap_or("INSTANCE");
+    let instance = node.or_else(|| instance_of(&cause.reason)).unwrap_or(UNKNOWN_INSTANCE);
     let group = events
         .iter()
         .find(|event| event.resource_type == LOG_GROUP && !event.physical_id.is_empty())
         .map_or_else(|| "the stack's log group".to_owned(), |event| format!("log group {}", event.physical_id));
     let mut messages = vec![Message::new(format!("the boot log is stream node-{role}-{instance} of {group}"))];
+    if instance == UNKNOWN_INSTANCE && waited_for_coordinators(cause, events) {
+        messages.push(Message::new(format!(
+            "the first workers report only after all coordinators have booted, so also read stream \
+             node-coordinator-{instance}"
+        )));
+    }
     let gone = events.iter().any(|event| event.is_of_stack() && event.status == "ROLLBACK_IN_PROGRESS");
     if let Some(path) = fields.find(Topic::OnFailure, "").filter(|_| gone) {
         let text = "the rollback of a create removes the nodes and their log; to inspect them, keep failed resources: ";
         messages.push(Message::new(text).path(path));
     }
     messages
+}
+
+/// Returns whether a create has failed on the workers, without any signal from the coordinators.
+fn waited_for_coordinators(cause: &Cause, events: &[StackEvent]) -> bool {
+    let is_signal = |event: &StackEvent| event.logical_id == COORDINATORS && event.reason.starts_with(SUCCEEDED);
+    cause.logical_id == WORKERS && cause.status == "CREATE_FAILED" && !events.iter().any(is_signal)
 }
 
 /// Returns the coordinator that a worker's status names. The first workers signal the failure of the first coordinators.

@@ -12,7 +12,7 @@ use super::timers::Reason;
 use super::{Machine, Phase};
 use crate::failure::Message;
 use crate::ports::{CallError, CallErrorKind, CallResult, Group, GroupInstance, InstanceTags, Progress, StackEvent};
-use crate::stack::diagnosis::cause;
+use crate::stack::diagnosis::cause::{self, SUCCEEDED};
 use crate::template::{DEGRADED_STATUS, READY_STATUS};
 use crate::time::{Millis, Timestamp};
 
@@ -246,8 +246,7 @@ impl Watched {
 
 /// Prefix of the event reason with the number of awaited nodes, in a rolling update batch or a growing group.
 const WAITING: &str = "New instance(s) added to autoscaling group - Waiting on ";
-/// Prefixes of the event reasons for ready, terminating and terminated nodes.
-const SUCCEEDED: &str = "Received SUCCESS signal with UniqueId ";
+/// Prefixes of the event reasons for terminating and terminated nodes.
 const TERMINATING: &str = "Terminating instance(s) ";
 const TERMINATED: &str = "Successfully terminated instance(s) ";
 /// Prefixes of the event reasons at the start of a rolling update.
