@@ -52,6 +52,8 @@ MAINTENANCE_REPORT_SECONDS = 1800
 DEFAULT_MAX_QUEUED = 100
 POLLED_SECRETS = 60
 MAX_LIST_BYTES = 8388608
+# The longest time that CloudFormation waits for a node's signal.
+LONGEST_BOOT_SECONDS = 3600
 MIN_HEAP_MIB = 1024
 # Trino's deployment page recommends 70 to 85.
 LARGEST_HEAP_PERCENT = 85

@@ -13,6 +13,7 @@ from collections.abc import Callable
 from enum import Enum, auto
 from pathlib import Path
 
+from starburst_node.constants import LONGEST_BOOT_SECONDS
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import tolerated
@@ -50,6 +51,8 @@ class PackageCache:
         self._settings = settings
         self._keys = keys
         self._folder = f"{FOLDER}/{settings.stack}"
+        # The folders whose archives this node has claimed, and is still downloading.
+        self._claimed: set[str] = set()
 
     def fetch(self, wanted: Download, archive: Path) -> None:
         """Puts a verified archive there."""
@@ -64,11 +67,19 @@ class PackageCache:
             try:
                 origin.fetch(wanted, archive, in_ranges=has_claim)
             except NodeError:
-                if has_claim:
+                if folder in self._claimed:
                     self._release(folder)
                 raise
+            finally:
+                self._claimed.discard(folder)
             if next_step is not Step.DOWNLOAD:
                 self._store_in_background(wanted, folder, archive, has_claim=has_claim)
+
+    def release_claims(self) -> None:
+        """Lets other nodes download what this one will not finish, because its boot has failed."""
+        for folder in list(self._claimed):
+            self._claimed.discard(folder)
+            self._release(folder)
 
     def remove(self) -> None:
         self._run("s3", "rm", "--recursive", self._uri(f"{self._folder}/"))
@@ -115,6 +126,7 @@ class PackageCache:
             if any(code in str(error) for code in TAKEN):
                 return False
             raise
+        self._claimed.add(folder)
         return True
 
     def _store_in_background(self, wanted: Download, folder: str, archive: Path, *, has_claim: bool) -> None:
@@ -143,7 +155,7 @@ class PackageCache:
         return f"{self._settings.root}/{path}"
 
     def _copy(self, *arguments: str) -> None:
-        self._run("s3", "cp", "--only-show-errors", *arguments, timeout=downloads.TIMEOUT)
+        self._run("s3", "cp", "--only-show-errors", *arguments, timeout=LONGEST_BOOT_SECONDS)
 
     def _run(self, *arguments: str, timeout: float = REQUEST_SECONDS) -> None:
         s3.run(self._aws, self._settings, self._keys(), timeout, *arguments)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import threading
 from concurrent.futures import Future
 from pathlib import Path
 from unittest import mock
@@ -89,8 +90,51 @@ class CustomCatalogs(OnNode):
         configuration.write.return_value.texts = {"listed": ""}
         files.write(self.home / "catalog/listed.properties", "")
         configuration.run_script.side_effect = lambda *_: files.write(self.home / "catalog/crm.properties", "")
-        self.assertRaisesRegex(NodeError, "ends here", trino.boot, self.node, COORDINATOR, mock.Mock())
+        self.assertRaisesRegex(NodeError, "ends here", trino.boot, self.node, COORDINATOR, mock.Mock(), mock.Mock())
         self.assertEqual([page.read_text() for page in self.home.glob("public/custom-catalogs-*")], ["crm\n"])
+
+
+class LogAgent(OnNode):
+    def setUp(self):
+        super().setUp()
+        self.steps = []
+        self.java = Future()
+        self.patch("starburst_node.boot.run.Preparation").return_value.system_packages = self.java
+        self.agent = self.patch(
+            "starburst_node.boot.run._start_agent", side_effect=lambda *_: self.steps.append("agent")
+        )
+
+    def boot(self, engine):
+        self.patch("starburst_node.boot.trino.boot", side_effect=lambda *_: engine())
+        run._boot_trino(self.node, WORKER)
+
+    def install_java(self):
+        self.steps.append("java")
+        self.java.set_result(None)
+
+    def test_it_follows_java(self):
+        self.boot(self.install_java)
+        self.assertEqual(self.steps, ["java", "agent"])
+
+    def test_a_failed_boot_waits_for_it_and_keeps_its_own_error(self):
+        def fail():
+            self.node.begin("configuring")
+            threading.Timer(0.05, self.install_java).start()
+            raise NodeError("a wrong property")
+
+        self.assertRaisesRegex(NodeError, "a wrong property", self.boot, fail)
+        self.assertEqual((self.steps, self.node.step), (["java", "agent"], "configuring"))
+
+    def test_it_also_sends_the_log_if_java_cannot_be_installed(self):
+        self.java.set_exception(NodeError("no Java"))
+        self.assertRaisesRegex(NodeError, "no Java", self.boot, self.java.result)
+        self.assertEqual(self.steps, ["agent"])
+        run.Preparation.return_value.cache.release_claims.assert_called_once()
+
+    def test_its_failure_fails_the_boot(self):
+        self.agent.side_effect = NodeError("no agent")
+        self.assertRaisesRegex(NodeError, "no agent", self.boot, self.install_java)
+        self.assertEqual(self.node.step, "starting the log agent")
 
 
 class WithoutAws(OnNode):

@@ -127,6 +127,19 @@ class Cache(WithBucket):
             self.assertRaises(NodeError, self.unpack)
             self.assertEqual(self.objects, {})
 
+    def test_a_failed_boot_frees_the_claim_of_its_unfinished_download(self):
+        cache, seen = PackageCache(self.aws, WORKER, S3Secrets), []
+
+        def download(*_, **__):
+            cache.release_claims()
+            seen.append(dict(self.objects))
+            self.objects[CLAIM] = b"of the next node"
+            raise NodeError("503")
+
+        self.origin.side_effect = download
+        self.assertRaises(NodeError, cache.fetch, WANTED, self.home / "presto.download")
+        self.assertEqual((seen, self.objects), ([{}], {CLAIM: b"of the next node"}))
+
     def test_a_failed_repair_leaves_the_claim_of_another_node(self):
         self.objects[CLAIM], self.age, self.refused = b"", 2 * CLAIM_SECONDS + 1, ("cp",)
         self.assertEqual((self.unpack(), self.objects), (1, {CLAIM: b""}))

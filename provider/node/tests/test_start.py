@@ -16,6 +16,7 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets, Slot
 from starburst_node.node import BOOTED_FILE
 from starburst_node.system.aws import Instance
+from starburst_node.system.machine import ServiceState
 from starburst_node.watch import run as watch
 from tests.world import CLUSTER, COORDINATOR, PLACE, WORKER, OnNode
 
@@ -63,6 +64,20 @@ class Order(OnNode):
         extended = Future()
         extended.set_result(None)
         self.start(replace(COORDINATOR, mode=mode), *configure_alluxio).coordinator(mock.Mock(), extended)
+
+    def test_a_worker_that_may_be_first_waits_for_the_coordinators_but_can_do_without_alluxio(self):
+        self.patch("starburst_node.boot.first_nodes.is_new", return_value=True)
+        wait = self.patch("starburst_node.boot.first_nodes.wait_for_coordinators")
+        start_alluxio = self.patch("starburst_node.boot.alluxio.start")
+        self.start(TIERED, is_first=None).worker()
+        wait.assert_called_once()
+        self.assertEqual(start_alluxio.call_args.kwargs, {"is_first": False})
+
+    def test_an_engine_that_exits_while_alluxio_starts_fails_the_boot(self):
+        self.patch("starburst_node.system.machine.started", new=["presto"])
+        self.patch("starburst_node.system.machine.state", return_value=ServiceState(is_active=True, restarts=1))
+        self.patch("starburst_node.boot.start._leave_out_refused", return_value=False)
+        self.assertRaisesRegex(NodeError, "presto exited", self.start(TIERED).worker)
 
     def test_a_worker_serves_before_alluxios_package_is_there(self):
         self.start(TIERED, lambda: self.serves.wait(30)).worker()
@@ -151,18 +166,24 @@ def workers(status, parallel="yes"):
 
 
 class FirstWorkers(OnNode):
-    def wait(self, *polls):
+    def wait(self, *polls, answers=lambda _: True):
         statuses = [[Instance(f"i-{at}", "", status) for at, status in enumerate(poll)] for poll in polls]
         ask = self.patch("starburst_node.system.aws.Aws.instances", side_effect=[NodeError("throttled"), *statuses])
         found = mock.Mock(
             groups=[mock.Mock(resource="Coordinators", generation=0, desired=2)],
             group=mock.Mock(generation=0, desired=3),
+            slots=[mock.Mock(address="10.0.0.5"), mock.Mock(address="10.0.0.6")],
         )
-        first_nodes.wait_for_coordinators(self.aws, found)
+        first_nodes.wait_for_coordinators(self.aws, found, answers)
         return ask.call_count - 1
 
     def test_they_wait_for_all_coordinators(self):
         self.assertEqual(self.wait(["ready"], ["ready", "booting"], ["ready", "ready, but slow"], []), 3)
+
+    def test_without_any_status_they_wait_until_all_coordinators_answer(self):
+        self.patch("starburst_node.boot.first_nodes.STATUS_SECONDS", new=0)
+        answers = mock.Mock(side_effect=[False, False, True, False, True, True])
+        self.assertEqual(self.wait(*[["", ""]] * 5, answers=answers), 2)
 
     def test_they_name_a_standby_that_fails(self):
         self.assertRaisesRegex(NodeError, "coordinator i-1$", self.wait, ["ready", "boot failed: configuring"])
@@ -173,15 +194,14 @@ class FirstWorkers(OnNode):
             (workers("CREATE_IN_PROGRESS", "no"), False),
             (workers("CREATE_COMPLETE"), False),
             (workers("UPDATE_IN_PROGRESS"), False),
+            (NodeError("Rate exceeded"), None),
         ]:
-            self.assertEqual(first_nodes.boot_together(self.aws, mock.Mock()), expected)
+            self.assertIs(first_nodes.boot_together(self.aws), expected)
 
     def test_if_cloudformation_is_silent_they_wait_while_the_stack_may_be_new(self):
-        self.aws.answers["describe-stack-resource"] = NodeError("Rate exceeded")
         for generation, minutes, expected in [(0, 5, True), (0, 61, False), (1, 5, False)]:
             created = (datetime.now(timezone.utc) - timedelta(minutes=minutes)).isoformat()
-            found = mock.Mock(group=mock.Mock(generation=generation, created=created))
-            self.assertEqual(first_nodes.boot_together(self.aws, found), expected)
+            self.assertEqual(first_nodes.is_new(mock.Mock(generation=generation, created=created)), expected)
 
 
 class FirstCoordinators(OnNode):
@@ -193,7 +213,7 @@ class FirstCoordinators(OnNode):
             (workers("CREATE_IN_PROGRESS"), True),
             (workers("CREATE_COMPLETE"), False),
         ]:
-            self.assertEqual(first_nodes.boot_together(self.aws, mock.Mock()), expected)
+            self.assertEqual(first_nodes.boot_together(self.aws), expected)
 
     def test_a_failure_of_alluxio_fails_them_although_their_group_is_complete(self):
         self.patch("starburst_node.system.aws.Aws.resource_metadata", return_value={})

@@ -12,6 +12,7 @@ from secrets import token_hex
 from starburst_node import catalog_files, catalog_list
 from starburst_node.access_files import AccessFiles
 from starburst_node.boot import access as access_settings
+from starburst_node.constants import LONGEST_BOOT_SECONDS
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
@@ -31,7 +32,7 @@ from starburst_node.render.memory import Shares
 from starburst_node.render.text import tidy
 from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import files, process, secrets, trust, waiting
-from starburst_node.system.downloads import TIMEOUT, Downloads, shown
+from starburst_node.system.downloads import Downloads, shown
 from starburst_node.system.log import log
 
 SERVICE_USER = "presto"
@@ -186,7 +187,14 @@ def run_script(node: Node, settings: TrinoSettings) -> None:
     files.write(script, Downloads(node.aws, settings.mirror).text(wanted, node.home), reader="root")
     try:
         with process.pipe_to(node.home / "node.log") as output:
-            process.run("bash", script, settings.role, timeout=TIMEOUT, environment=node.aws.environment, output=output)
+            process.run(
+                "bash",
+                script,
+                settings.role,
+                timeout=LONGEST_BOOT_SECONDS,
+                environment=node.aws.environment,
+                output=output,
+            )
     except process.ProcessError as error:
         raise NodeError(f"{wanted.input} ended with status {error.status}") from None
     finally:

@@ -4,26 +4,32 @@ from __future__ import annotations
 
 import json
 import time
+from collections.abc import Callable
 
 from starburst_node.boot.topology import Topology
-from starburst_node.constants import BOOT_FAILED_STATUS, FAILED_COORDINATOR, READY_STATUS
+from starburst_node.constants import BOOT_FAILED_STATUS, FAILED_COORDINATOR, LONGEST_BOOT_SECONDS, READY_STATUS
 from starburst_node.errors import NodeError
 from starburst_node.node import tolerated
 from starburst_node.system import waiting
-from starburst_node.system.aws import Aws, age
+from starburst_node.system.aws import Aws, Group, age
 
 POLL_SECONDS = 4
 # For all workers together. EC2 throttles an account's calls.
 POLLS_PER_SECOND = 5
-# CloudFormation waits no longer for the first nodes of a group.
-CREATE_SECONDS = 3600
+# After this long without any status, it is enough that the coordinators answer.
+STATUS_SECONDS = 60
 
 
-def boot_together(aws: Aws, found: Topology) -> bool:
-    """Returns whether CloudFormation is creating the stack in this way, or may be."""
+def boot_together(aws: Aws) -> bool | None:
+    """Returns whether CloudFormation is creating the stack in this way, or None if it does not answer."""
     with tolerated("the status of the workers' group is unknown"):
         return waiting.retry(lambda: _boot_together(aws), 60)
-    return not found.group.generation and age(found.group.created) < CREATE_SECONDS
+    return None
+
+
+def is_new(group: Group) -> bool:
+    """Returns whether CloudFormation may still be waiting for the stack's first nodes in this group."""
+    return not group.generation and age(group.created) < LONGEST_BOOT_SECONDS
 
 
 def _boot_together(aws: Aws) -> bool:
@@ -38,11 +44,12 @@ def _boot_together(aws: Aws) -> bool:
     return detail["ResourceStatus"] == "CREATE_IN_PROGRESS" and metadata.get("ParallelBoot") == "yes"
 
 
-def wait_for_coordinators(aws: Aws, found: Topology) -> None:
+def wait_for_coordinators(aws: Aws, found: Topology, answers: Callable[[str], bool]) -> None:
     """Fails if one of them fails, so that the stack rolls back. CloudFormation limits the wait."""
     [group] = (
         one for one in found.groups if (one.resource, one.generation) == ("Coordinators", found.group.generation)
     )
+    seen_at = time.monotonic()
     while True:
         statuses = {}
         with tolerated("the status of the coordinators is unknown"):
@@ -51,5 +58,11 @@ def wait_for_coordinators(aws: Aws, found: Topology) -> None:
             if status.startswith(BOOT_FAILED_STATUS):
                 raise NodeError(FAILED_COORDINATOR + instance)
         if sum(status.startswith(READY_STATUS) for status in statuses.values()) >= group.desired:
+            return
+        if any(statuses.values()):
+            seen_at = time.monotonic()
+        # The account's policies may forbid setting or reading the tags.
+        is_unknown = time.monotonic() - seen_at >= STATUS_SECONDS
+        if is_unknown and sum(answers(slot.address) for slot in found.slots) >= group.desired:
             return
         time.sleep(max(POLL_SECONDS, found.group.desired / POLLS_PER_SECOND))

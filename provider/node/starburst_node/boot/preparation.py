@@ -23,27 +23,23 @@ class Preparation:
     def __init__(self, aws: Aws, settings: TrinoSettings) -> None:
         self._settings = settings
         self.keys = in_background(lambda: retry(lambda: secrets.of_s3(aws, settings), 30))
-        self._cache = PackageCache(aws, settings, self.keys.result)
+        self.cache = PackageCache(aws, settings, self.keys.result)
         # Unpacking takes a processor for many seconds, which a small node needs to start the engine.
         self.may_unpack_alluxio = threading.Event()
         self._engine_package = in_background(self._unpack_engine)
         self._alluxio_package = in_background(self._unpack_alluxio)
         self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-        self.is_first = in_background(lambda: first_nodes.boot_together(aws, self.topology.result()))
+        self.is_first = in_background(lambda: first_nodes.boot_together(aws))
+        self.system_packages = in_background(self._install_system_packages)
 
     def install(self) -> Engine:
-        """Installs the system's packages, and waits for the engine's."""
-        javas = [releases.trino(self._settings.version).java] if self._settings.version else []
-        of_role = ["haproxy", "python3-cryptography", "python3-jwt"] if self._settings.role == "coordinator" else []
-        # Bootstrap scripts may use unzip.
-        machine.install(*map(machine.java_package, javas), "unzip", "iptables-nft", "openssl", *of_role)
-        machine.add_user("presto", paths.HOME)
-        network.allow_low_ports()
+        """Waits for the system's packages and for the engine's."""
+        self.system_packages.result()
         self._engine_package.result()
         engine = engines.detect(file.name for file in paths.TRINO.glob("lib/*"))
         log.info("the package contains %s", engine.title)
         engine.check(self._settings)
-        if engine.java not in javas:
+        if engine.java not in self._javas():
             machine.install(machine.java_package(engine.java))
         return engine
 
@@ -53,6 +49,17 @@ class Preparation:
             machine.install(machine.java_package(JAVA))
         versions.log_in_background()
         self._alluxio_package.result()
+
+    def _javas(self) -> list[int]:
+        """Without a version, only the package tells which Java it needs."""
+        return [releases.trino(self._settings.version).java] if self._settings.version else []
+
+    def _install_system_packages(self) -> None:
+        of_role = ["haproxy", "python3-cryptography", "python3-jwt"] if self._settings.role == "coordinator" else []
+        # Bootstrap scripts may use unzip.
+        machine.install(*map(machine.java_package, self._javas()), "unzip", "iptables-nft", "openssl", *of_role)
+        machine.add_user("presto", paths.HOME)
+        network.allow_low_ports()
 
     def _unpack_engine(self) -> None:
         is_chosen = releases.is_trino_package_chosen(self._settings)
@@ -75,7 +82,7 @@ class Preparation:
         if target.is_dir() and (not is_chosen or files.read(mark).strip() == package.uri):
             return False
         archive = downloads.archive_of(target)
-        self._cache.fetch(package, archive)
+        self.cache.fetch(package, archive)
         wait()
         downloads.extract(package, archive, target)
         files.write(mark, f"{package.uri}\n", reader="root")

@@ -2,6 +2,7 @@
 
 import sys
 import time
+from concurrent.futures import wait
 
 from starburst_node import paths, settings
 from starburst_node.boot import metastore, services, superset, trino
@@ -14,6 +15,8 @@ from starburst_node.system import files, machine, network, process, waiting
 from starburst_node.system.log import log
 
 AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
+# A failed boot waits this long for the agent, so that its log is sent.
+AGENT_SECONDS = 60
 # Without it, a group would launch one failing node after another.
 PAUSE_BEFORE_REPLACEMENT = 120
 # An outage of AWS may have failed the boot, and EC2 still finds such a node healthy. The watch may not be running.
@@ -61,16 +64,34 @@ def _boot(node: Node, text: str) -> None:
     node.begin("reading the configuration")
     own = settings.parse(text)
     if isinstance(own, settings.TrinoSettings):
-        preparation = Preparation(node.aws, own)
+        _boot_trino(node, own)
+    else:
+        node.begin("starting the log agent")
         _start_agent(node, own)
-        trino.boot(node, own, preparation)
-    elif isinstance(own, settings.MetastoreSettings):
-        _start_agent(node, own)
+    if isinstance(own, settings.MetastoreSettings):
         metastore.boot(node, own)
     elif isinstance(own, settings.SupersetSettings):
-        _start_agent(node, own)
         superset.boot(node, own)
     files.write(node.home / BOOTED_FILE, node.aws.instance)
+
+
+def _boot_trino(node: Node, own: settings.TrinoSettings) -> None:
+    """Installs the log agent after Java, while the engine starts."""
+    preparation = Preparation(node.aws, own)
+
+    def start_agent() -> None:
+        wait([preparation.system_packages])
+        _start_agent(node, own)
+
+    log_agent = waiting.in_background(start_agent)
+    try:
+        trino.boot(node, own, preparation, log_agent)
+    except Exception:
+        preparation.cache.release_claims()
+        wait([log_agent], AGENT_SECONDS)
+        raise
+    node.begin("starting the log agent")
+    log_agent.result()
 
 
 def _start_watch() -> None:
@@ -81,7 +102,6 @@ def _start_watch() -> None:
 
 
 def _start_agent(node: Node, own: settings.Settings) -> None:
-    node.begin("starting the log agent")
     machine.install("amazon-cloudwatch-agent")
     files.link(paths.LOGS / "node.log", node.home / "node.log")
     group = waiting.retry(node.aws.own_group, 60).name if own.metrics else ""

@@ -15,7 +15,7 @@ from starburst_node.alluxio_servers.worker import Worker
 from starburst_node.blue_green.worker import wait_for_checks
 from starburst_node.boot import alluxio, first_nodes, root_mount, services
 from starburst_node.boot.topology import Topology
-from starburst_node.constants import CATALOGS_TAG
+from starburst_node.constants import CATALOGS_TAG, LONGEST_BOOT_SECONDS
 from starburst_node.decide.catalogs import disabled, refused
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
@@ -27,8 +27,6 @@ from starburst_node.system import files, launcher, machine, network, waiting, we
 from starburst_node.system.trino import NO_ANSWER
 from starburst_node.warm_up import run as warm_up
 
-# The old coordinator may drain for a long time. CloudFormation waits an hour at most.
-SLOT_SECONDS = 3600
 START_SECONDS = 600
 
 
@@ -43,8 +41,8 @@ class Start:
     shares: memory.Shares
     found: Topology
     loaded: catalog_files.Loaded
-    # Whether this is one of the first nodes of a stack that boot together.
-    is_first: bool
+    # Whether this is one of the first nodes of a stack that boot together. None if CloudFormation has not said.
+    is_first: bool | None
     may_unpack_alluxio: threading.Event
     # Waits for Alluxio's package. Only the first call changes anything.
     configure_alluxio: Callable[[], None]
@@ -52,6 +50,10 @@ class Start:
     @cached_property
     def _started(self) -> services.Services:
         return services.Services(lambda service: service == "presto" and _leave_out_refused(self.node, self.loaded))
+
+    @cached_property
+    def _may_be_first(self) -> bool:
+        return first_nodes.is_new(self.found.group) if self.is_first is None else self.is_first
 
     def coordinator(self, client_path: ClientPath, engine_extended: Future[None]) -> None:
         needs_alluxio = self._do_queries_need_alluxio(joins_others=False)
@@ -61,7 +63,7 @@ class Start:
             storage_answers.result()
             if needs_alluxio:
                 self.node.begin("starting Alluxio")
-            self._start_alluxio(partial(Master, has_workers=self.found.has_workers and not self.is_first))
+            self._start_alluxio(partial(Master, has_workers=self.found.has_workers and not self._may_be_first))
 
         alluxio_answers = waiting.in_background(start_master)
         engine_extended.result()
@@ -75,13 +77,13 @@ class Start:
     def worker(self) -> None:
         node, settings, cluster = self.node, self.settings, self.cluster
         can_warm_up = warm_up.is_possible(settings)
-        may_join = (can_warm_up or settings.is_tiered) and not self.is_first
+        may_join = (can_warm_up or settings.is_tiered) and not self._may_be_first
         joins_others = may_join and warm_up.has_serving_worker(settings, cluster)
         needs_alluxio = self._do_queries_need_alluxio(joins_others=joins_others)
 
         def wait_for_coordinators() -> None:
-            if self.is_first:
-                first_nodes.wait_for_coordinators(node.aws, self.found)
+            if self._may_be_first:
+                first_nodes.wait_for_coordinators(node.aws, self.found, cluster.trino(settings).answers)
 
         def start_alluxio() -> None:
             coordinators_booted.result()
@@ -95,9 +97,11 @@ class Start:
             if needs_alluxio:
                 node.begin("starting Alluxio")
             self._start_engine_first(alluxio_answers if needs_alluxio else None)
-        if self.is_first:
+        if self._may_be_first:
             node.begin("waiting for the coordinators")
-            self._started.wait_for("presto", coordinators_booted.done, SLOT_SECONDS, "the coordinators do not boot")
+            self._started.wait_for(
+                "presto", coordinators_booted.done, LONGEST_BOOT_SECONDS, "the coordinators do not boot"
+            )
             coordinators_booted.result()
         node.begin("registering")
         wait_for_registration(self._started, settings, cluster)
@@ -124,7 +128,7 @@ class Start:
             self.configure_alluxio()
             if not self.node.is_boot_canceled:
                 own = server(self.settings, self.cluster.place, self.shares)
-                alluxio.start(self.node, self.settings, own, is_first=self.is_first)
+                alluxio.start(self.node, self.settings, own, is_first=bool(self.is_first))
 
     def _wait_for_alluxio(self, alluxio_answers: Future[None]) -> None:
         """The signal comes after this, so that settings with which Alluxio fails still roll an update back."""
@@ -134,6 +138,7 @@ class Start:
             if not self.cluster.place.awaits_handover:
                 self.node.begin_serving()
             alluxio_answers.result()
+            self._started.check()
 
     def _start_engine_first(
         self, needed_alluxio: Future[None] | None, storage_answers: Future[None] | None = None
@@ -162,14 +167,14 @@ def hold_until(started: services.Services, storage_answers: Future[None], port: 
     started.wait_for(
         "presto",
         lambda: storage_answers.done() or web.listens("127.0.0.1", port),
-        SLOT_SECONDS,
+        LONGEST_BOOT_SECONDS,
         "the query engine does not start",
     )
     if storage_answers.done() and not storage_answers.exception():
         return
     with tolerated("the query engine was not paused"):
         machine.kill("presto", "STOP")
-    started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
+    started.wait_for("alluxio", storage_answers.done, LONGEST_BOOT_SECONDS, "Alluxio does not start")
     storage_answers.result()
     with tolerated("the query engine was not resumed"):
         machine.kill("presto", "CONT")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from concurrent.futures import Future
 from dataclasses import replace
 from functools import cache, partial
 
@@ -20,8 +21,9 @@ from starburst_node.boot import (
     trino_cache,
 )
 from starburst_node.boot.preparation import Preparation
-from starburst_node.boot.start import SLOT_SECONDS, Start
+from starburst_node.boot.start import Start
 from starburst_node.boot.topology import Topology
+from starburst_node.constants import LONGEST_BOOT_SECONDS
 from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
@@ -36,7 +38,7 @@ from starburst_node.system import files, launcher, machine, network, secrets, wa
 DHCP_SECONDS = 120
 
 
-def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
+def boot(node: Node, settings: TrinoSettings, preparation: Preparation, log_agent: Future[None]) -> None:
     # Install first: the slot's current node may still be draining.
     node.begin("installing packages")
     keys = preparation.keys.result()
@@ -76,6 +78,10 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation) -> None:
         master.publish(node.home, settings, place)
         _serve_workers(node, place, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
     extensions.remove_all()
+    # A script may configure the agent, or run dnf. A query log must miss no query.
+    if settings.script or (isinstance(settings, CoordinatorSettings) and settings.query_log):
+        node.begin("starting the log agent")
+        log_agent.result()
     node.begin("running the bootstrap script")
     configuration.run_script(node, settings)
     configuration.leave_out_missing_agents()
@@ -123,7 +129,8 @@ def _find_place(node: Node, settings: TrinoSettings, found: Topology) -> Place:
     address = waiting.retry(lambda: node.metadata.get("local-ipv4"), 60)
     if settings.role == "coordinator" and found.slots:
         node.begin("taking a slot")
-        address = storage.take_slot(node.aws, found.slots, SLOT_SECONDS).address
+        # The old coordinator may drain for a long time.
+        address = storage.take_slot(node.aws, found.slots, LONGEST_BOOT_SECONDS).address
         device = waiting.until(
             lambda: network.devices().get(address), DHCP_SECONDS, f"no network interface has the address {address}"
         )

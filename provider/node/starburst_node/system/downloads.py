@@ -12,7 +12,7 @@ from functools import lru_cache, partial
 from pathlib import Path
 
 from starburst_node import paths
-from starburst_node.constants import UPLOAD_DIGEST_LENGTH
+from starburst_node.constants import LONGEST_BOOT_SECONDS, UPLOAD_DIGEST_LENGTH
 from starburst_node.errors import NodeError
 from starburst_node.facts import Download
 from starburst_node.render.text import tidy
@@ -20,8 +20,6 @@ from starburst_node.system import files, process, ranges, waiting
 from starburst_node.system.aws import Aws
 from starburst_node.system.log import log
 
-# CloudFormation's maximum wait for a boot.
-TIMEOUT = 3600
 # A new IAM role takes time to propagate.
 ROLE_SECONDS = 150
 # The plugin names an upload by the first half of the SHA-256 of its length, in eight bytes, and its content.
@@ -100,10 +98,10 @@ class Downloads:
         try:
             if wanted.uri.startswith("s3://"):
                 command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
-                copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
+                copy = partial(process.run, *command, timeout=LONGEST_BOOT_SECONDS, environment=self.aws.environment)
                 waiting.retry(copy, 15 if self.is_repeated else ROLE_SECONDS)
-            elif not (in_ranges and ranges.copy(wanted.uri, file, TIMEOUT)):
-                process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
+            elif not (in_ranges and ranges.copy(wanted.uri, file, LONGEST_BOOT_SECONDS)):
+                process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=LONGEST_BOOT_SECONDS)
         except NodeError as error:
             raise _unreadable(wanted, file.parent, error) from None
 
@@ -122,7 +120,7 @@ def extract(wanted: Download, archive: Path, target: Path, top_folders: int = 1)
         if stream.read(len(GZIP)) == GZIP:
             options.append(f"--use-compress-program={GUNZIP}")
     try:
-        process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
+        process.run("tar", "-xf", archive, "-C", target, *options, timeout=LONGEST_BOOT_SECONDS)
     except NodeError as error:
         raise _unreadable(wanted, target, error) from None
     archive.unlink()

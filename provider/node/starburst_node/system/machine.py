@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,11 +13,14 @@ from starburst_node.system import files, process, waiting
 
 # The services that this process has started.
 started: list[str] = []
+# One dnf deletes the packages that another has downloaded.
+_INSTALLING = threading.Lock()
 
 
 def install(*packages: str) -> None:
     try:
-        waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
+        with _INSTALLING:
+            waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
     except NodeError as error:
         raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
 
