@@ -1447,7 +1447,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q d005325c57b01d67456a7c828e99da4fd87c12d3d930810a307596583607409f && exec bash node.sh boot
+        sha256sum node.sh | grep -q e11e9a918a88cc97b1f06c4de8b5f1b8d6130c5b5184835f9e44d99c0b5766f8 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5303,6 +5303,7 @@ Resources:
         from starburst_node import catalog_files, catalog_list
         from starburst_node.access_files import AccessFiles
         from starburst_node.boot import access as access_settings
+        from starburst_node.constants import LONGEST_BOOT_SECONDS
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -5322,7 +5323,7 @@ Resources:
         from starburst_node.render.text import tidy
         from starburst_node.settings import CoordinatorSettings, TrinoSettings
         from starburst_node.system import files, process, secrets, trust, waiting
-        from starburst_node.system.downloads import TIMEOUT, Downloads, shown
+        from starburst_node.system.downloads import Downloads, shown
         from starburst_node.system.log import log
 
         SERVICE_USER = "presto"
@@ -5477,7 +5478,14 @@ Resources:
             files.write(script, Downloads(node.aws, settings.mirror).text(wanted, node.home), reader="root")
             try:
                 with process.pipe_to(node.home / "node.log") as output:
-                    process.run("bash", script, settings.role, timeout=TIMEOUT, environment=node.aws.environment, output=output)
+                    process.run(
+                        "bash",
+                        script,
+                        settings.role,
+                        timeout=LONGEST_BOOT_SECONDS,
+                        environment=node.aws.environment,
+                        output=output,
+                    )
             except process.ProcessError as error:
                 raise NodeError(f"{wanted.input} ended with status {error.status}") from None
             finally:
@@ -5706,26 +5714,32 @@ Resources:
 
         import json
         import time
+        from collections.abc import Callable
 
         from starburst_node.boot.topology import Topology
-        from starburst_node.constants import BOOT_FAILED_STATUS, FAILED_COORDINATOR, READY_STATUS
+        from starburst_node.constants import BOOT_FAILED_STATUS, FAILED_COORDINATOR, LONGEST_BOOT_SECONDS, READY_STATUS
         from starburst_node.errors import NodeError
         from starburst_node.node import tolerated
         from starburst_node.system import waiting
-        from starburst_node.system.aws import Aws, age
+        from starburst_node.system.aws import Aws, Group, age
 
         POLL_SECONDS = 4
 
         POLLS_PER_SECOND = 5
 
-        CREATE_SECONDS = 3600
+        STATUS_SECONDS = 60
 
 
-        def boot_together(aws, found):
+        def boot_together(aws):
 
             with tolerated("the status of the workers' group is unknown"):
                 return waiting.retry(lambda: _boot_together(aws), 60)
-            return not found.group.generation and age(found.group.created) < CREATE_SECONDS
+            return None
+
+
+        def is_new(group):
+
+            return not group.generation and age(group.created) < LONGEST_BOOT_SECONDS
 
 
         def _boot_together(aws):
@@ -5740,11 +5754,12 @@ Resources:
             return detail["ResourceStatus"] == "CREATE_IN_PROGRESS" and metadata.get("ParallelBoot") == "yes"
 
 
-        def wait_for_coordinators(aws, found):
+        def wait_for_coordinators(aws, found, answers):
 
             [group] = (
                 one for one in found.groups if (one.resource, one.generation) == ("Coordinators", found.group.generation)
             )
+            seen_at = time.monotonic()
             while True:
                 statuses = {}
                 with tolerated("the status of the coordinators is unknown"):
@@ -5753,6 +5768,12 @@ Resources:
                     if status.startswith(BOOT_FAILED_STATUS):
                         raise NodeError(FAILED_COORDINATOR + instance)
                 if sum(status.startswith(READY_STATUS) for status in statuses.values()) >= group.desired:
+                    return
+                if any(statuses.values()):
+                    seen_at = time.monotonic()
+
+                is_unknown = time.monotonic() - seen_at >= STATUS_SECONDS
+                if is_unknown and sum(answers(slot.address) for slot in found.slots) >= group.desired:
                     return
                 time.sleep(max(POLL_SECONDS, found.group.desired / POLLS_PER_SECOND))
         EOF
@@ -6001,27 +6022,23 @@ Resources:
             def __init__(self, aws, settings):
                 self._settings = settings
                 self.keys = in_background(lambda: retry(lambda: secrets.of_s3(aws, settings), 30))
-                self._cache = PackageCache(aws, settings, self.keys.result)
+                self.cache = PackageCache(aws, settings, self.keys.result)
 
                 self.may_unpack_alluxio = threading.Event()
                 self._engine_package = in_background(self._unpack_engine)
                 self._alluxio_package = in_background(self._unpack_alluxio)
                 self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-                self.is_first = in_background(lambda: first_nodes.boot_together(aws, self.topology.result()))
+                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
+                self.system_packages = in_background(self._install_system_packages)
 
             def install(self):
 
-                javas = [releases.trino(self._settings.version).java] if self._settings.version else []
-                of_role = ["haproxy", "python3-cryptography", "python3-jwt"] if self._settings.role == "coordinator" else []
-
-                machine.install(*map(machine.java_package, javas), "unzip", "iptables-nft", "openssl", *of_role)
-                machine.add_user("presto", paths.HOME)
-                network.allow_low_ports()
+                self.system_packages.result()
                 self._engine_package.result()
                 engine = engines.detect(file.name for file in paths.TRINO.glob("lib/*"))
                 log.info("the package contains %s", engine.title)
                 engine.check(self._settings)
-                if engine.java not in javas:
+                if engine.java not in self._javas():
                     machine.install(machine.java_package(engine.java))
                 return engine
 
@@ -6031,6 +6048,17 @@ Resources:
                     machine.install(machine.java_package(JAVA))
                 versions.log_in_background()
                 self._alluxio_package.result()
+
+            def _javas(self):
+
+                return [releases.trino(self._settings.version).java] if self._settings.version else []
+
+            def _install_system_packages(self):
+                of_role = ["haproxy", "python3-cryptography", "python3-jwt"] if self._settings.role == "coordinator" else []
+
+                machine.install(*map(machine.java_package, self._javas()), "unzip", "iptables-nft", "openssl", *of_role)
+                machine.add_user("presto", paths.HOME)
+                network.allow_low_ports()
 
             def _unpack_engine(self):
                 is_chosen = releases.is_trino_package_chosen(self._settings)
@@ -6053,7 +6081,7 @@ Resources:
                 if target.is_dir() and (not is_chosen or files.read(mark).strip() == package.uri):
                     return False
                 archive = downloads.archive_of(target)
-                self._cache.fetch(package, archive)
+                self.cache.fetch(package, archive)
                 wait()
                 downloads.extract(package, archive, target)
                 files.write(mark, f"{package.uri}\n", reader="root")
@@ -6111,6 +6139,7 @@ Resources:
 
         import sys
         import time
+        from concurrent.futures import wait
 
         from starburst_node import paths, settings
         from starburst_node.boot import metastore, services, superset, trino
@@ -6123,6 +6152,8 @@ Resources:
         from starburst_node.system.log import log
 
         AGENT = "/opt/aws/amazon-cloudwatch-agent/bin/amazon-cloudwatch-agent-ctl"
+
+        AGENT_SECONDS = 60
 
         PAUSE_BEFORE_REPLACEMENT = 120
 
@@ -6170,16 +6201,34 @@ Resources:
             node.begin("reading the configuration")
             own = settings.parse(text)
             if isinstance(own, settings.TrinoSettings):
-                preparation = Preparation(node.aws, own)
+                _boot_trino(node, own)
+            else:
+                node.begin("starting the log agent")
                 _start_agent(node, own)
-                trino.boot(node, own, preparation)
-            elif isinstance(own, settings.MetastoreSettings):
-                _start_agent(node, own)
+            if isinstance(own, settings.MetastoreSettings):
                 metastore.boot(node, own)
             elif isinstance(own, settings.SupersetSettings):
-                _start_agent(node, own)
                 superset.boot(node, own)
             files.write(node.home / BOOTED_FILE, node.aws.instance)
+
+
+        def _boot_trino(node, own):
+
+            preparation = Preparation(node.aws, own)
+
+            def start_agent():
+                wait([preparation.system_packages])
+                _start_agent(node, own)
+
+            log_agent = waiting.in_background(start_agent)
+            try:
+                trino.boot(node, own, preparation, log_agent)
+            except Exception:
+                preparation.cache.release_claims()
+                wait([log_agent], AGENT_SECONDS)
+                raise
+            node.begin("starting the log agent")
+            log_agent.result()
 
 
         def _start_watch():
@@ -6190,7 +6239,6 @@ Resources:
 
 
         def _start_agent(node, own):
-            node.begin("starting the log agent")
             machine.install("amazon-cloudwatch-agent")
             files.link(paths.LOGS / "node.log", node.home / "node.log")
             group = waiting.retry(node.aws.own_group, 60).name if own.metrics else ""
@@ -6376,7 +6424,7 @@ Resources:
         from starburst_node.blue_green.worker import wait_for_checks
         from starburst_node.boot import alluxio, first_nodes, root_mount, services
         from starburst_node.boot.topology import Topology
-        from starburst_node.constants import CATALOGS_TAG
+        from starburst_node.constants import CATALOGS_TAG, LONGEST_BOOT_SECONDS
         from starburst_node.decide.catalogs import disabled, refused
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -6388,8 +6436,6 @@ Resources:
         from starburst_node.system.trino import NO_ANSWER
         from starburst_node.warm_up import run as warm_up
 
-
-        SLOT_SECONDS = 3600
         START_SECONDS = 600
 
 
@@ -6405,7 +6451,7 @@ Resources:
             found: Topology
             loaded: catalog_files.Loaded
 
-            is_first: bool
+            is_first: bool | None
             may_unpack_alluxio: threading.Event
 
             configure_alluxio: Callable[[], None]
@@ -6413,6 +6459,10 @@ Resources:
             @cached_property
             def _started(self):
                 return services.Services(lambda service: service == "presto" and _leave_out_refused(self.node, self.loaded))
+
+            @cached_property
+            def _may_be_first(self):
+                return first_nodes.is_new(self.found.group) if self.is_first is None else self.is_first
 
             def coordinator(self, client_path, engine_extended):
                 needs_alluxio = self._do_queries_need_alluxio(joins_others=False)
@@ -6422,7 +6472,7 @@ Resources:
                     storage_answers.result()
                     if needs_alluxio:
                         self.node.begin("starting Alluxio")
-                    self._start_alluxio(partial(Master, has_workers=self.found.has_workers and not self.is_first))
+                    self._start_alluxio(partial(Master, has_workers=self.found.has_workers and not self._may_be_first))
 
                 alluxio_answers = waiting.in_background(start_master)
                 engine_extended.result()
@@ -6436,13 +6486,13 @@ Resources:
             def worker(self):
                 node, settings, cluster = self.node, self.settings, self.cluster
                 can_warm_up = warm_up.is_possible(settings)
-                may_join = (can_warm_up or settings.is_tiered) and not self.is_first
+                may_join = (can_warm_up or settings.is_tiered) and not self._may_be_first
                 joins_others = may_join and warm_up.has_serving_worker(settings, cluster)
                 needs_alluxio = self._do_queries_need_alluxio(joins_others=joins_others)
 
                 def wait_for_coordinators():
-                    if self.is_first:
-                        first_nodes.wait_for_coordinators(node.aws, self.found)
+                    if self._may_be_first:
+                        first_nodes.wait_for_coordinators(node.aws, self.found, cluster.trino(settings).answers)
 
                 def start_alluxio():
                     coordinators_booted.result()
@@ -6456,9 +6506,11 @@ Resources:
                     if needs_alluxio:
                         node.begin("starting Alluxio")
                     self._start_engine_first(alluxio_answers if needs_alluxio else None)
-                if self.is_first:
+                if self._may_be_first:
                     node.begin("waiting for the coordinators")
-                    self._started.wait_for("presto", coordinators_booted.done, SLOT_SECONDS, "the coordinators do not boot")
+                    self._started.wait_for(
+                        "presto", coordinators_booted.done, LONGEST_BOOT_SECONDS, "the coordinators do not boot"
+                    )
                     coordinators_booted.result()
                 node.begin("registering")
                 wait_for_registration(self._started, settings, cluster)
@@ -6485,7 +6537,7 @@ Resources:
                     self.configure_alluxio()
                     if not self.node.is_boot_canceled:
                         own = server(self.settings, self.cluster.place, self.shares)
-                        alluxio.start(self.node, self.settings, own, is_first=self.is_first)
+                        alluxio.start(self.node, self.settings, own, is_first=bool(self.is_first))
 
             def _wait_for_alluxio(self, alluxio_answers):
 
@@ -6495,6 +6547,7 @@ Resources:
                     if not self.cluster.place.awaits_handover:
                         self.node.begin_serving()
                     alluxio_answers.result()
+                    self._started.check()
 
             def _start_engine_first(
                 self, needed_alluxio, storage_answers= None
@@ -6523,14 +6576,14 @@ Resources:
             started.wait_for(
                 "presto",
                 lambda: storage_answers.done() or web.listens("127.0.0.1", port),
-                SLOT_SECONDS,
+                LONGEST_BOOT_SECONDS,
                 "the query engine does not start",
             )
             if storage_answers.done() and not storage_answers.exception():
                 return
             with tolerated("the query engine was not paused"):
                 machine.kill("presto", "STOP")
-            started.wait_for("alluxio", storage_answers.done, SLOT_SECONDS, "Alluxio does not start")
+            started.wait_for("alluxio", storage_answers.done, LONGEST_BOOT_SECONDS, "Alluxio does not start")
             storage_answers.result()
             with tolerated("the query engine was not resumed"):
                 machine.kill("presto", "CONT")
@@ -7011,6 +7064,7 @@ Resources:
 
         from __future__ import annotations
 
+        from concurrent.futures import Future
         from dataclasses import replace
         from functools import cache, partial
 
@@ -7029,8 +7083,9 @@ Resources:
             trino_cache,
         )
         from starburst_node.boot.preparation import Preparation
-        from starburst_node.boot.start import SLOT_SECONDS, Start
+        from starburst_node.boot.start import Start
         from starburst_node.boot.topology import Topology
+        from starburst_node.constants import LONGEST_BOOT_SECONDS
         from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
@@ -7045,7 +7100,7 @@ Resources:
         DHCP_SECONDS = 120
 
 
-        def boot(node, settings, preparation):
+        def boot(node, settings, preparation, log_agent):
 
             node.begin("installing packages")
             keys = preparation.keys.result()
@@ -7085,6 +7140,10 @@ Resources:
                 master.publish(node.home, settings, place)
                 _serve_workers(node, place, loaded.listed if settings.has_live_catalogs else f"{loaded.listed}|")
             extensions.remove_all()
+
+            if settings.script or (isinstance(settings, CoordinatorSettings) and settings.query_log):
+                node.begin("starting the log agent")
+                log_agent.result()
             node.begin("running the bootstrap script")
             configuration.run_script(node, settings)
             configuration.leave_out_missing_agents()
@@ -7132,7 +7191,8 @@ Resources:
             address = waiting.retry(lambda: node.metadata.get("local-ipv4"), 60)
             if settings.role == "coordinator" and found.slots:
                 node.begin("taking a slot")
-                address = storage.take_slot(node.aws, found.slots, SLOT_SECONDS).address
+
+                address = storage.take_slot(node.aws, found.slots, LONGEST_BOOT_SECONDS).address
                 device = waiting.until(
                     lambda: network.devices().get(address), DHCP_SECONDS, f"no network interface has the address {address}"
                 )
@@ -7583,6 +7643,8 @@ Resources:
         DEFAULT_MAX_QUEUED = 100
         POLLED_SECRETS = 60
         MAX_LIST_BYTES = 8388608
+
+        LONGEST_BOOT_SECONDS = 3600
         MIN_HEAP_MIB = 1024
 
         LARGEST_HEAP_PERCENT = 85
@@ -10906,6 +10968,7 @@ Resources:
         from enum import Enum, auto
         from pathlib import Path
 
+        from starburst_node.constants import LONGEST_BOOT_SECONDS
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download, S3Secrets
         from starburst_node.node import tolerated
@@ -10944,6 +11007,8 @@ Resources:
                 self._keys = keys
                 self._folder = f"{FOLDER}/{settings.stack}"
 
+                self._claimed: set[str] = set()
+
             def fetch(self, wanted, archive):
 
                 origin = downloads.Downloads(self._aws, self._settings.mirror)
@@ -10957,11 +11022,19 @@ Resources:
                     try:
                         origin.fetch(wanted, archive, in_ranges=has_claim)
                     except NodeError:
-                        if has_claim:
+                        if folder in self._claimed:
                             self._release(folder)
                         raise
+                    finally:
+                        self._claimed.discard(folder)
                     if next_step is not Step.DOWNLOAD:
                         self._store_in_background(wanted, folder, archive, has_claim=has_claim)
+
+            def release_claims(self):
+
+                for folder in list(self._claimed):
+                    self._claimed.discard(folder)
+                    self._release(folder)
 
             def remove(self):
                 self._run("s3", "rm", "--recursive", self._uri(f"{self._folder}/"))
@@ -11008,6 +11081,7 @@ Resources:
                     if any(code in str(error) for code in TAKEN):
                         return False
                     raise
+                self._claimed.add(folder)
                 return True
 
             def _store_in_background(self, wanted, folder, archive, *, has_claim):
@@ -11036,7 +11110,7 @@ Resources:
                 return f"{self._settings.root}/{path}"
 
             def _copy(self, *arguments):
-                self._run("s3", "cp", "--only-show-errors", *arguments, timeout=downloads.TIMEOUT)
+                self._run("s3", "cp", "--only-show-errors", *arguments, timeout=LONGEST_BOOT_SECONDS)
 
             def _run(self, *arguments, timeout= REQUEST_SECONDS):
                 s3.run(self._aws, self._settings, self._keys(), timeout, *arguments)
@@ -15219,6 +15293,7 @@ Resources:
                 f"-Xmx{heap}M",
                 "-XX:+UseG1GC",
                 "-XX:G1HeapRegionSize=32M",
+                "-XX:+UseTransparentHugePages",
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:-OmitStackTraceInFastThrow",
@@ -17038,7 +17113,7 @@ Resources:
         from pathlib import Path
 
         from starburst_node import paths
-        from starburst_node.constants import UPLOAD_DIGEST_LENGTH
+        from starburst_node.constants import LONGEST_BOOT_SECONDS, UPLOAD_DIGEST_LENGTH
         from starburst_node.errors import NodeError
         from starburst_node.facts import Download
         from starburst_node.render.text import tidy
@@ -17046,8 +17121,6 @@ Resources:
         from starburst_node.system.aws import Aws
         from starburst_node.system.log import log
 
-
-        TIMEOUT = 3600
 
         ROLE_SECONDS = 150
 
@@ -17126,10 +17199,10 @@ Resources:
                 try:
                     if wanted.uri.startswith("s3://"):
                         command = ("aws", "s3", "cp", "--only-show-errors", wanted.uri, file)
-                        copy = partial(process.run, *command, timeout=TIMEOUT, environment=self.aws.environment)
+                        copy = partial(process.run, *command, timeout=LONGEST_BOOT_SECONDS, environment=self.aws.environment)
                         waiting.retry(copy, 15 if self.is_repeated else ROLE_SECONDS)
-                    elif not (in_ranges and ranges.copy(wanted.uri, file, TIMEOUT)):
-                        process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=TIMEOUT)
+                    elif not (in_ranges and ranges.copy(wanted.uri, file, LONGEST_BOOT_SECONDS)):
+                        process.run(*CURL, "-o", file, "--url", wanted.uri, timeout=LONGEST_BOOT_SECONDS)
                 except NodeError as error:
                     raise _unreadable(wanted, file.parent, error) from None
 
@@ -17148,7 +17221,7 @@ Resources:
                 if stream.read(len(GZIP)) == GZIP:
                     options.append(f"--use-compress-program={GUNZIP}")
             try:
-                process.run("tar", "-xf", archive, "-C", target, *options, timeout=TIMEOUT)
+                process.run("tar", "-xf", archive, "-C", target, *options, timeout=LONGEST_BOOT_SECONDS)
             except NodeError as error:
                 raise _unreadable(wanted, target, error) from None
             archive.unlink()
@@ -17500,6 +17573,7 @@ Resources:
 
         from __future__ import annotations
 
+        import threading
         from collections.abc import Mapping, Sequence
         from dataclasses import dataclass
         from pathlib import Path
@@ -17511,10 +17585,13 @@ Resources:
 
         started: list[str] = []
 
+        _INSTALLING = threading.Lock()
+
 
         def install(*packages):
             try:
-                waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
+                with _INSTALLING:
+                    waiting.retry(lambda: process.run("dnf", "-y", "-q", "install", *packages, timeout=1800), 150)
             except NodeError as error:
                 raise NodeError(f"the system packages {' '.join(packages)} cannot be installed: {error}") from None
 

@@ -39,12 +39,13 @@ def node_properties(settings: TrinoSettings, place: Place) -> str:
 
 
 def jvm_config(engine: Engine, heap: int) -> str:
-    """Returns Trino's recommended options, except the heap dump, which would fill the disk."""
+    """Returns Trino's recommended options and huge pages. It leaves out the heap dump, which would fill the disk."""
     options = [
         "-server",
         f"-Xmx{heap}M",
         "-XX:+UseG1GC",
         "-XX:G1HeapRegionSize=32M",
+        "-XX:+UseTransparentHugePages",
         "-XX:+ExplicitGCInvokesConcurrent",
         "-XX:+ExitOnOutOfMemoryError",
         "-XX:-OmitStackTraceInFastThrow",
