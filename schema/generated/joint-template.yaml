@@ -1447,7 +1447,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q e11e9a918a88cc97b1f06c4de8b5f1b8d6130c5b5184835f9e44d99c0b5766f8 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 7d94a4e1d49c5c034b6e392a652618b38ee899c7f203d58439974585a06fba07 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -15254,6 +15254,7 @@ Resources:
         from pathlib import Path
 
         from starburst_node import partitions, paths
+        from starburst_node.constants import LARGEST_HEAP_PERCENT
         from starburst_node.engines.base import Engine
         from starburst_node.facts import Place, tls_host
         from starburst_node.render import encryption, limits, login, properties, spooling
@@ -15291,6 +15292,8 @@ Resources:
             options = [
                 "-server",
                 f"-Xmx{heap}M",
+
+                f"-XX:InitialRAMPercentage={LARGEST_HEAP_PERCENT}",
                 "-XX:+UseG1GC",
                 "-XX:G1HeapRegionSize=32M",
                 "-XX:+UseTransparentHugePages",

@@ -134,6 +134,10 @@ class Folder(unittest.TestCase):
         own = {"config.properties": "http-server.http.port=8080\n", "jvm.config": usual}
         return folder.merge(WORKER, own, {"jvm.config": text})["jvm.config"].splitlines()
 
+    def test_the_initial_heap_does_not_conflict_with_a_smaller_maximum(self) -> None:
+        options = [option for option in self.options("-Xmx512M") if option.startswith(("-Xm", "-XX:Initial"))]
+        self.assertEqual(options, ["-Xmx1024M", "-XX:InitialRAMPercentage=85", "-Xmx512M"])
+
     def test_another_collector_replaces_g1(self) -> None:
         self.assertEqual([option for option in self.options("-XX:+UseZGC \n") if "G1" in option], [])
         for text in ("# -XX:+UseZGC", "-XX:-UseZGC", "-XX:+UseMaximumCompactionOnSystemGC"):

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from starburst_node import partitions, paths
+from starburst_node.constants import LARGEST_HEAP_PERCENT
 from starburst_node.engines.base import Engine
 from starburst_node.facts import Place, tls_host
 from starburst_node.render import encryption, limits, login, properties, spooling
@@ -43,6 +44,8 @@ def jvm_config(engine: Engine, heap: int) -> str:
     options = [
         "-server",
         f"-Xmx{heap}M",
+        # The heap starts at its full size. With -Xms, Java would refuse a user's smaller -Xmx.
+        f"-XX:InitialRAMPercentage={LARGEST_HEAP_PERCENT}",
         "-XX:+UseG1GC",
         "-XX:G1HeapRegionSize=32M",
         "-XX:+UseTransparentHugePages",
