@@ -53,6 +53,7 @@ class PackageCache:
         self._folder = f"{FOLDER}/{settings.stack}"
         # The folders whose archives this node has claimed, and is still downloading.
         self._claimed: set[str] = set()
+        self._may_claim = True
 
     def fetch(self, wanted: Download, archive: Path) -> None:
         """Puts a verified archive there."""
@@ -77,6 +78,7 @@ class PackageCache:
 
     def release_claims(self) -> None:
         """Lets other nodes download what this one will not finish, because its boot has failed."""
+        self._may_claim = False
         for folder in list(self._claimed):
             self._claimed.discard(folder)
             self._release(folder)
@@ -118,6 +120,8 @@ class PackageCache:
         return {file.key.rpartition(f"{folder}/")[2]: file for file in listed}
 
     def _claim(self, folder: str) -> bool:
+        if not self._may_claim:
+            raise NodeError("the boot has failed")
         key = f"{self._settings.folder}/{folder}/{CLAIM}".removeprefix("/")
         options = (f"--bucket={self._settings.bucket}", f"--key={key}", *encryption.of_cli(self._settings))
         try:

@@ -117,9 +117,13 @@ class LogAgent(OnNode):
         self.assertEqual(self.steps, ["java", "agent"])
 
     def test_a_failed_boot_waits_for_it_and_keeps_its_own_error(self):
+        def go_on():
+            self.node.begin("starting Alluxio")
+            self.install_java()
+
         def fail():
             self.node.begin("configuring")
-            threading.Timer(0.05, self.install_java).start()
+            run.Preparation.return_value.cache.release_claims.side_effect = threading.Timer(0.05, go_on).start
             raise NodeError("a wrong property")
 
         self.assertRaisesRegex(NodeError, "a wrong property", self.boot, fail)

@@ -140,6 +140,12 @@ class Cache(WithBucket):
         self.assertRaises(NodeError, cache.fetch, WANTED, self.home / "presto.download")
         self.assertEqual((seen, self.objects), ([{}], {CLAIM: b"of the next node"}))
 
+    def test_a_failed_boot_takes_no_claim(self):
+        cache = PackageCache(self.aws, WORKER, S3Secrets)
+        cache.release_claims()
+        cache.fetch(WANTED, self.home / "presto.download")
+        self.assertEqual(self.objects, {})
+
     def test_a_failed_repair_leaves_the_claim_of_another_node(self):
         self.objects[CLAIM], self.age, self.refused = b"", 2 * CLAIM_SECONDS + 1, ("cp",)
         self.assertEqual((self.unpack(), self.objects), (1, {CLAIM: b""}))

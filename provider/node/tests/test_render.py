@@ -138,6 +138,10 @@ class Folder(unittest.TestCase):
         options = [option for option in self.options("-Xmx512M") if option.startswith(("-Xm", "-XX:Initial"))]
         self.assertEqual(options, ["-Xmx1024M", "-XX:InitialRAMPercentage=85", "-Xmx512M"])
 
+    def test_reserved_huge_pages_replace_transparent_ones(self) -> None:
+        for text, expected in [("", "-XX:+UseTransparentHugePages"), ("-XX:+UseLargePages", "-XX:+UseLargePages")]:
+            self.assertEqual([option for option in self.options(text) if option.endswith("Pages")], [expected])
+
     def test_another_collector_replaces_g1(self) -> None:
         self.assertEqual([option for option in self.options("-XX:+UseZGC \n") if "G1" in option], [])
         for text in ("# -XX:+UseZGC", "-XX:-UseZGC", "-XX:+UseMaximumCompactionOnSystemGC"):

@@ -79,6 +79,12 @@ class Order(OnNode):
         self.patch("starburst_node.boot.start._leave_out_refused", return_value=False)
         self.assertRaisesRegex(NodeError, "presto exited", self.start(TIERED).worker)
 
+    def test_a_restart_by_the_watch_fails_no_boot(self):
+        self.patch("starburst_node.system.machine.started", new=["presto"])
+        self.patch("starburst_node.system.machine.state", return_value=ServiceState(is_active=False))
+        self.start(TIERED).worker()
+        self.assertIn("alluxio", self.steps)
+
     def test_a_worker_serves_before_alluxios_package_is_there(self):
         self.start(TIERED, lambda: self.serves.wait(30)).worker()
         self.assertEqual((self.steps, self.node.serves_while_booting), (["engine", "serves", "alluxio"], True))

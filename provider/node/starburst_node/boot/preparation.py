@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable
+from concurrent.futures import Future
 from pathlib import Path
 
 from starburst_node import engines, paths, releases
@@ -43,11 +44,11 @@ class Preparation:
             machine.install(machine.java_package(engine.java))
         return engine
 
-    def install_alluxio(self) -> None:
+    def install_alluxio(self, log_agent: Future[None]) -> None:
         """Installs Alluxio's Java, and waits for its package, if this node runs it."""
         if self._settings.has_alluxio:
             machine.install(machine.java_package(JAVA))
-        versions.log_in_background()
+        log_agent.add_done_callback(lambda _: versions.log_in_background())
         self._alluxio_package.result()
 
     def _javas(self) -> list[int]:

@@ -87,8 +87,11 @@ def _boot_trino(node: Node, own: settings.TrinoSettings) -> None:
     try:
         trino.boot(node, own, preparation, log_agent)
     except Exception:
+        # Other threads can begin further steps meanwhile.
+        failed_step = node.step
         preparation.cache.release_claims()
         wait([log_agent], AGENT_SECONDS)
+        node.step = failed_step
         raise
     node.begin("starting the log agent")
     log_agent.result()

@@ -47,12 +47,17 @@ class Services:
 
         wait_for(service, checked, seconds, otherwise)
 
-    def check(self) -> None:
+    def check_crashes(self) -> None:
+        """Ignores a service that is stopping or stopped. Once the node serves, the watch may restart one on purpose."""
+        self.check(lambda state: bool(state.restarts) or state.awaits_restart)
+
+    def check(self, counts: Callable[[machine.ServiceState], bool] = lambda _: True) -> None:
         self._check_at = time.monotonic() + CHECK_SECONDS
         # The watch exits normally when the node is terminating. Alluxio's servers have their own checks.
         for service in [one for one in machine.started if one not in (WATCH, server.SERVICE, server.PROXY)]:
-            if not (ending := machine.state(service).ending):
+            state = machine.state(service)
+            if not (state.ending and counts(state)):
                 continue
             if not self._repair(service):
-                raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
+                raise ServiceError(service, f"{service} {state.ending}: {log_excerpt.cause(log_of(service))}")
             machine.restart(service)

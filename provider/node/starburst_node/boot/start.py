@@ -138,7 +138,7 @@ class Start:
             if not self.cluster.place.awaits_handover:
                 self.node.begin_serving()
             alluxio_answers.result()
-            self._started.check()
+            self._started.check_crashes()
 
     def _start_engine_first(
         self, needed_alluxio: Future[None] | None, storage_answers: Future[None] | None = None

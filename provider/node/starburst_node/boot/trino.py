@@ -44,7 +44,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation, log_agen
     keys = preparation.keys.result()
     root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
     engine = preparation.install()
-    alluxio_installed = waiting.in_background(preparation.install_alluxio)
+    alluxio_installed = waiting.in_background(partial(preparation.install_alluxio, log_agent))
     needs_alluxio_first = _needs_files_of_alluxio(settings, engine)
     if needs_alluxio_first:
         preparation.may_unpack_alluxio.set()

@@ -110,7 +110,9 @@ def _merge_jvm_config(own: str, text: str) -> str:
     added = [line.strip() for line in text.splitlines()]
     other_collector = re.compile(r"-XX:\+Use(ConcMarkSweep|Epsilon|Parallel|ParallelOld|Serial|Shenandoah|Z)GC")
     of_g1 = ("-XX:+UseG1GC", "-XX:G1") if any(map(other_collector.fullmatch, added)) else ()
-    return properties.lines([*(line for line in own.splitlines() if not line.startswith(of_g1)), *added])
+    # Java would prefer transparent huge pages to those that the user has reserved.
+    of_pages = ("-XX:+UseTransparentHugePages",) if "-XX:+UseLargePages" in added else ()
+    return properties.lines([*(line for line in own.splitlines() if not line.startswith(of_g1 + of_pages)), *added])
 
 
 def _without_conflicting_cache(own: str, of_user: str, *, has_own_mapping: bool) -> str:
