@@ -1447,7 +1447,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 7d94a4e1d49c5c034b6e392a652618b38ee899c7f203d58439974585a06fba07 && exec bash node.sh boot
+        sha256sum node.sh | grep -q c4cfe3b5c2efd7041f60f08813bbaf6631d0c069c48c86064f3b34a9dc7d8c00 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -6003,6 +6003,7 @@ Resources:
 
         import threading
         from collections.abc import Callable
+        from concurrent.futures import Future
         from pathlib import Path
 
         from starburst_node import engines, paths, releases
@@ -6018,17 +6019,28 @@ Resources:
         from starburst_node.system.waiting import in_background, retry
 
 
+        FEW_PROCESSORS = 4
+
+
+        def needs_files_of_alluxio(settings, engine):
+
+            return settings.has_alluxio and (
+                not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
+            )
+
+
         class Preparation:
             def __init__(self, aws, settings):
                 self._settings = settings
                 self.keys = in_background(lambda: retry(lambda: secrets.of_s3(aws, settings), 30))
                 self.cache = PackageCache(aws, settings, self.keys.result)
-
                 self.may_unpack_alluxio = threading.Event()
+                if machine.processors() > FEW_PROCESSORS:
+                    self.may_unpack_alluxio.set()
+                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
                 self._engine_package = in_background(self._unpack_engine)
                 self._alluxio_package = in_background(self._unpack_alluxio)
                 self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
                 self.system_packages = in_background(self._install_system_packages)
 
             def install(self):
@@ -6042,11 +6054,11 @@ Resources:
                     machine.install(machine.java_package(engine.java))
                 return engine
 
-            def install_alluxio(self):
+            def install_alluxio(self, log_agent):
 
                 if self._settings.has_alluxio:
                     machine.install(machine.java_package(JAVA))
-                versions.log_in_background()
+                log_agent.add_done_callback(lambda _: versions.log_in_background())
                 self._alluxio_package.result()
 
             def _javas(self):
@@ -6067,11 +6079,22 @@ Resources:
             def _unpack_alluxio(self):
                 if not self._settings.has_alluxio:
                     return
+                if self._can_download_alluxio_later():
+                    self.may_unpack_alluxio.wait()
                 package = releases.alluxio_package(self._settings)
                 if self._unpack(
                     package, paths.ALLUXIO, is_chosen=bool(self._settings.alluxio), wait=self.may_unpack_alluxio.wait
                 ):
                     alluxio_jars.separate_rest_resources(paths.ALLUXIO)
+
+            def _can_download_alluxio_later(self):
+
+                settings = self._settings
+                if settings.role != "worker" or not settings.version or paths.ALLUXIO.is_dir():
+                    return False
+                return (
+                    not needs_files_of_alluxio(settings, releases.trino(settings.version)) and self.is_first.result() is False
+                )
 
             def _unpack(
                 self, package, target, *, is_chosen, wait= lambda: None
@@ -6224,8 +6247,11 @@ Resources:
             try:
                 trino.boot(node, own, preparation, log_agent)
             except Exception:
+
+                failed_step = node.step
                 preparation.cache.release_claims()
                 wait([log_agent], AGENT_SECONDS)
+                node.step = failed_step
                 raise
             node.begin("starting the log agent")
             log_agent.result()
@@ -6392,14 +6418,19 @@ Resources:
 
                 wait_for(service, checked, seconds, otherwise)
 
-            def check(self):
+            def check_crashes(self):
+
+                self.check(lambda state: bool(state.restarts) or state.awaits_restart)
+
+            def check(self, counts= lambda _: True):
                 self._check_at = time.monotonic() + CHECK_SECONDS
 
                 for service in [one for one in machine.started if one not in (WATCH, server.SERVICE, server.PROXY)]:
-                    if not (ending := machine.state(service).ending):
+                    state = machine.state(service)
+                    if not (state.ending and counts(state)):
                         continue
                     if not self._repair(service):
-                        raise ServiceError(service, f"{service} {ending}: {log_excerpt.cause(log_of(service))}")
+                        raise ServiceError(service, f"{service} {state.ending}: {log_excerpt.cause(log_of(service))}")
                     machine.restart(service)
         EOF
   NodeScript7D:
@@ -6466,6 +6497,8 @@ Resources:
 
             def coordinator(self, client_path, engine_extended):
                 needs_alluxio = self._do_queries_need_alluxio(joins_others=False)
+                if needs_alluxio:
+                    self.may_unpack_alluxio.set()
                 storage_answers = waiting.in_background(self._check_storage)
 
                 def start_master():
@@ -6476,7 +6509,8 @@ Resources:
 
                 alluxio_answers = waiting.in_background(start_master)
                 engine_extended.result()
-                self._start_engine_first(alluxio_answers if needs_alluxio else None, storage_answers)
+                self._start_engine(alluxio_answers if needs_alluxio else storage_answers)
+                self.may_unpack_alluxio.set()
                 self.node.begin("testing the proxy")
                 client_path.wait()
                 with tolerated("the client address was not configured, and the watch will retry"):
@@ -6505,7 +6539,9 @@ Resources:
                 with warm_up.around_start(node, settings, cluster, self.keys) if warms_up else contextlib.nullcontext():
                     if needs_alluxio:
                         node.begin("starting Alluxio")
-                    self._start_engine_first(alluxio_answers if needs_alluxio else None)
+                        self.may_unpack_alluxio.set()
+                    self._start_engine(alluxio_answers if needs_alluxio else None)
+                self.may_unpack_alluxio.set()
                 if self._may_be_first:
                     node.begin("waiting for the coordinators")
                     self._started.wait_for(
@@ -6547,16 +6583,7 @@ Resources:
                     if not self.cluster.place.awaits_handover:
                         self.node.begin_serving()
                     alluxio_answers.result()
-                    self._started.check()
-
-            def _start_engine_first(
-                self, needed_alluxio, storage_answers= None
-            ):
-
-                if needed_alluxio:
-                    self.may_unpack_alluxio.set()
-                self._start_engine(needed_alluxio or storage_answers)
-                self.may_unpack_alluxio.set()
+                    self._started.check_crashes()
 
             def _start_engine(self, storage_answers):
                 engine, server = self.cluster.engine, self.cluster.trino(self.settings)
@@ -7082,11 +7109,10 @@ Resources:
             storage,
             trino_cache,
         )
-        from starburst_node.boot.preparation import Preparation
+        from starburst_node.boot.preparation import Preparation, needs_files_of_alluxio
         from starburst_node.boot.start import Start
         from starburst_node.boot.topology import Topology
         from starburst_node.constants import LONGEST_BOOT_SECONDS
-        from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -7106,8 +7132,8 @@ Resources:
             keys = preparation.keys.result()
             root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
             engine = preparation.install()
-            alluxio_installed = waiting.in_background(preparation.install_alluxio)
-            needs_alluxio_first = _needs_files_of_alluxio(settings, engine)
+            alluxio_installed = waiting.in_background(partial(preparation.install_alluxio, log_agent))
+            needs_alluxio_first = needs_files_of_alluxio(settings, engine)
             if needs_alluxio_first:
                 preparation.may_unpack_alluxio.set()
                 alluxio_installed.result()
@@ -7169,13 +7195,6 @@ Resources:
             else:
                 compiled.result()
                 start.worker()
-
-
-        def _needs_files_of_alluxio(settings, engine):
-
-            return settings.has_alluxio and (
-                not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
-            )
 
 
         def _extend_engine(node, settings, cluster, keys):
@@ -11008,6 +11027,7 @@ Resources:
                 self._folder = f"{FOLDER}/{settings.stack}"
 
                 self._claimed: set[str] = set()
+                self._may_claim = True
 
             def fetch(self, wanted, archive):
 
@@ -11032,6 +11052,7 @@ Resources:
 
             def release_claims(self):
 
+                self._may_claim = False
                 for folder in list(self._claimed):
                     self._claimed.discard(folder)
                     self._release(folder)
@@ -11073,6 +11094,8 @@ Resources:
                 return {file.key.rpartition(f"{folder}/")[2]: file for file in listed}
 
             def _claim(self, folder):
+                if not self._may_claim:
+                    raise NodeError("the boot has failed")
                 key = f"{self._settings.folder}/{folder}/{CLAIM}".removeprefix("/")
                 options = (f"--bucket={self._settings.bucket}", f"--key={key}", *encryption.of_cli(self._settings))
                 try:
@@ -13919,7 +13942,9 @@ Resources:
             added = [line.strip() for line in text.splitlines()]
             other_collector = re.compile(r"-XX:\+Use(ConcMarkSweep|Epsilon|Parallel|ParallelOld|Serial|Shenandoah|Z)GC")
             of_g1 = ("-XX:+UseG1GC", "-XX:G1") if any(map(other_collector.fullmatch, added)) else ()
-            return properties.lines([*(line for line in own.splitlines() if not line.startswith(of_g1)), *added])
+
+            of_pages = ("-XX:+UseTransparentHugePages",) if "-XX:+UseLargePages" in added else ()
+            return properties.lines([*(line for line in own.splitlines() if not line.startswith(of_g1 + of_pages)), *added])
 
 
         def _without_conflicting_cache(own, of_user, *, has_own_mapping):
@@ -17576,6 +17601,7 @@ Resources:
 
         from __future__ import annotations
 
+        import os
         import threading
         from collections.abc import Mapping, Sequence
         from dataclasses import dataclass
@@ -17612,6 +17638,10 @@ Resources:
         def add_user(name, home):
             if not process.succeeds("id", name):
                 process.run("useradd", "--system", "--home-dir", home, name)
+
+
+        def processors():
+            return len(os.sched_getaffinity(0))
 
 
         def memory_mib():
