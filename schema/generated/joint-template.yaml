@@ -1447,7 +1447,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q c4cfe3b5c2efd7041f60f08813bbaf6631d0c069c48c86064f3b34a9dc7d8c00 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 63e5011d80b6ce2d33b15220b30bd35d4aaaffca1a1d8b6b55aa74327b73fa6d && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -6019,28 +6019,17 @@ Resources:
         from starburst_node.system.waiting import in_background, retry
 
 
-        FEW_PROCESSORS = 4
-
-
-        def needs_files_of_alluxio(settings, engine):
-
-            return settings.has_alluxio and (
-                not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
-            )
-
-
         class Preparation:
             def __init__(self, aws, settings):
                 self._settings = settings
                 self.keys = in_background(lambda: retry(lambda: secrets.of_s3(aws, settings), 30))
                 self.cache = PackageCache(aws, settings, self.keys.result)
+
                 self.may_unpack_alluxio = threading.Event()
-                if machine.processors() > FEW_PROCESSORS:
-                    self.may_unpack_alluxio.set()
-                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
                 self._engine_package = in_background(self._unpack_engine)
                 self._alluxio_package = in_background(self._unpack_alluxio)
                 self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
+                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
                 self.system_packages = in_background(self._install_system_packages)
 
             def install(self):
@@ -6079,22 +6068,11 @@ Resources:
             def _unpack_alluxio(self):
                 if not self._settings.has_alluxio:
                     return
-                if self._can_download_alluxio_later():
-                    self.may_unpack_alluxio.wait()
                 package = releases.alluxio_package(self._settings)
                 if self._unpack(
                     package, paths.ALLUXIO, is_chosen=bool(self._settings.alluxio), wait=self.may_unpack_alluxio.wait
                 ):
                     alluxio_jars.separate_rest_resources(paths.ALLUXIO)
-
-            def _can_download_alluxio_later(self):
-
-                settings = self._settings
-                if settings.role != "worker" or not settings.version or paths.ALLUXIO.is_dir():
-                    return False
-                return (
-                    not needs_files_of_alluxio(settings, releases.trino(settings.version)) and self.is_first.result() is False
-                )
 
             def _unpack(
                 self, package, target, *, is_chosen, wait= lambda: None
@@ -6497,8 +6475,6 @@ Resources:
 
             def coordinator(self, client_path, engine_extended):
                 needs_alluxio = self._do_queries_need_alluxio(joins_others=False)
-                if needs_alluxio:
-                    self.may_unpack_alluxio.set()
                 storage_answers = waiting.in_background(self._check_storage)
 
                 def start_master():
@@ -6509,8 +6485,7 @@ Resources:
 
                 alluxio_answers = waiting.in_background(start_master)
                 engine_extended.result()
-                self._start_engine(alluxio_answers if needs_alluxio else storage_answers)
-                self.may_unpack_alluxio.set()
+                self._start_engine_first(alluxio_answers if needs_alluxio else None, storage_answers)
                 self.node.begin("testing the proxy")
                 client_path.wait()
                 with tolerated("the client address was not configured, and the watch will retry"):
@@ -6539,9 +6514,7 @@ Resources:
                 with warm_up.around_start(node, settings, cluster, self.keys) if warms_up else contextlib.nullcontext():
                     if needs_alluxio:
                         node.begin("starting Alluxio")
-                        self.may_unpack_alluxio.set()
-                    self._start_engine(alluxio_answers if needs_alluxio else None)
-                self.may_unpack_alluxio.set()
+                    self._start_engine_first(alluxio_answers if needs_alluxio else None)
                 if self._may_be_first:
                     node.begin("waiting for the coordinators")
                     self._started.wait_for(
@@ -6584,6 +6557,15 @@ Resources:
                         self.node.begin_serving()
                     alluxio_answers.result()
                     self._started.check_crashes()
+
+            def _start_engine_first(
+                self, needed_alluxio, storage_answers= None
+            ):
+
+                if needed_alluxio:
+                    self.may_unpack_alluxio.set()
+                self._start_engine(needed_alluxio or storage_answers)
+                self.may_unpack_alluxio.set()
 
             def _start_engine(self, storage_answers):
                 engine, server = self.cluster.engine, self.cluster.trino(self.settings)
@@ -7109,10 +7091,11 @@ Resources:
             storage,
             trino_cache,
         )
-        from starburst_node.boot.preparation import Preparation, needs_files_of_alluxio
+        from starburst_node.boot.preparation import Preparation
         from starburst_node.boot.start import Start
         from starburst_node.boot.topology import Topology
         from starburst_node.constants import LONGEST_BOOT_SECONDS
+        from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -7133,7 +7116,7 @@ Resources:
             root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
             engine = preparation.install()
             alluxio_installed = waiting.in_background(partial(preparation.install_alluxio, log_agent))
-            needs_alluxio_first = needs_files_of_alluxio(settings, engine)
+            needs_alluxio_first = _needs_files_of_alluxio(settings, engine)
             if needs_alluxio_first:
                 preparation.may_unpack_alluxio.set()
                 alluxio_installed.result()
@@ -7195,6 +7178,13 @@ Resources:
             else:
                 compiled.result()
                 start.worker()
+
+
+        def _needs_files_of_alluxio(settings, engine):
+
+            return settings.has_alluxio and (
+                not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
+            )
 
 
         def _extend_engine(node, settings, cluster, keys):
@@ -17601,7 +17591,6 @@ Resources:
 
         from __future__ import annotations
 
-        import os
         import threading
         from collections.abc import Mapping, Sequence
         from dataclasses import dataclass
@@ -17638,10 +17627,6 @@ Resources:
         def add_user(name, home):
             if not process.succeeds("id", name):
                 process.run("useradd", "--system", "--home-dir", home, name)
-
-
-        def processors():
-            return len(os.sched_getaffinity(0))
 
 
         def memory_mib():

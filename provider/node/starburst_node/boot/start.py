@@ -57,8 +57,6 @@ class Start:
 
     def coordinator(self, client_path: ClientPath, engine_extended: Future[None]) -> None:
         needs_alluxio = self._do_queries_need_alluxio(joins_others=False)
-        if needs_alluxio:
-            self.may_unpack_alluxio.set()
         storage_answers = waiting.in_background(self._check_storage)
 
         def start_master() -> None:
@@ -69,8 +67,7 @@ class Start:
 
         alluxio_answers = waiting.in_background(start_master)
         engine_extended.result()
-        self._start_engine(alluxio_answers if needs_alluxio else storage_answers)
-        self.may_unpack_alluxio.set()
+        self._start_engine_first(alluxio_answers if needs_alluxio else None, storage_answers)
         self.node.begin("testing the proxy")
         client_path.wait()
         with tolerated("the client address was not configured, and the watch will retry"):
@@ -99,9 +96,7 @@ class Start:
         with warm_up.around_start(node, settings, cluster, self.keys) if warms_up else contextlib.nullcontext():
             if needs_alluxio:
                 node.begin("starting Alluxio")
-                self.may_unpack_alluxio.set()
-            self._start_engine(alluxio_answers if needs_alluxio else None)
-        self.may_unpack_alluxio.set()
+            self._start_engine_first(alluxio_answers if needs_alluxio else None)
         if self._may_be_first:
             node.begin("waiting for the coordinators")
             self._started.wait_for(
@@ -144,6 +139,15 @@ class Start:
                 self.node.begin_serving()
             alluxio_answers.result()
             self._started.check_crashes()
+
+    def _start_engine_first(
+        self, needed_alluxio: Future[None] | None, storage_answers: Future[None] | None = None
+    ) -> None:
+        """Lets Alluxio be unpacked after the engine's start, unless the engine waits for it."""
+        if needed_alluxio:
+            self.may_unpack_alluxio.set()
+        self._start_engine(needed_alluxio or storage_answers)
+        self.may_unpack_alluxio.set()
 
     def _start_engine(self, storage_answers: Future[None] | None) -> None:
         engine, server = self.cluster.engine, self.cluster.trino(self.settings)
