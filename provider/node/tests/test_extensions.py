@@ -219,7 +219,7 @@ class Boot(OnNode):
             self.patch(f"starburst_node.boot.start.{name}")
         self.patch("starburst_node.boot.start.Start._start_alluxio", new=lambda *_: alluxio_starts.set())
         self.patch("starburst_node.boot.start.Start._start_engine", new=lambda *_: trino_starts.set())
-        trino.boot(self.node, COORDINATOR, mock.Mock())
+        trino.boot(self.node, COORDINATOR, mock.Mock(), mock.Mock())
         self.assertEqual((steps, trino_starts.is_set()), (["compiled"], True))
 
     def test_the_input_knows_every_guard(self):
