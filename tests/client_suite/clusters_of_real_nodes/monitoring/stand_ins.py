@@ -35,7 +35,7 @@ def start(service: str, recording: str, port: int) -> None:
     machine.start(service, "root", [sys.executable, f"{HOME}/stand_ins.py", recording, str(port)])
 
 
-def boot(node: Node, settings: TrinoSettings, _preparation: object) -> None:
+def boot(node: Node, settings: TrinoSettings, _preparation: object, _log_agent: object) -> None:
     process.run("systemctl", "stop", "starburst-watch")
     start("presto", settings.role, settings.port)
     if settings.role == "coordinator":
@@ -51,6 +51,7 @@ def boot(node: Node, settings: TrinoSettings, _preparation: object) -> None:
 
 
 if sys.argv[1] == "boot":
-    with mock.patch("starburst_node.boot.trino.boot", boot), mock.patch("starburst_node.boot.run.Preparation"):
+    prepare = mock.Mock(return_value=mock.Mock(system_packages=waiting.in_background(lambda: None)))
+    with mock.patch("starburst_node.boot.trino.boot", boot), mock.patch("starburst_node.boot.run.Preparation", prepare):
         sys.exit(main())
 HTTPServer(("127.0.0.1", int(sys.argv[2])), Recorded).serve_forever()
