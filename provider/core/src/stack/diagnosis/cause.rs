@@ -9,18 +9,14 @@ use crate::failure::{Cause, Message};
 use crate::ports::{StackEvent, ValidationFinding};
 use crate::stack::events::{failed_attempt, newest_attempt};
 use crate::stack::status::StackStatus;
-use crate::template::{FAILED_COORDINATOR, WORKERS};
+use crate::template::{COORDINATORS, FAILED_COORDINATOR, WORKERS};
 
-/// The logical ID of the coordinators' group.
-pub const COORDINATORS: &str = "Coordinators";
 /// Prefix of the event reason for a node that is ready.
 pub const SUCCEEDED: &str = "Received SUCCESS signal with UniqueId ";
 const GROUP: &str = "AWS::AutoScaling::AutoScalingGroup";
 const LOG_GROUP: &str = "AWS::Logs::LogGroup";
 /// Appears in the reason of a stack that failed early validation. Source: aws/aws-emulator-evaluation-suite.
 const SEE_FINDINGS: &str = "Call DescribeEvents";
-/// Stands for the instance in the name of a log stream.
-const UNKNOWN_INSTANCE: &str = "INSTANCE";
 /// Maximum number of causes reported.
 const MAX_CAUSES: usize = 5;
 /// Maximum depth to which nested stacks are followed.
@@ -147,13 +143,14 @@ impl Diagnosis {
 /// Returns where the boot log of a group's nodes is. The rollback of a create removes it together with the nodes.
 fn boot_log(cause: &Cause, node: Option<&str>, events: &[StackEvent], fields: &Fields) -> Vec<Message> {
     let Some(role) = fields.role_of(&cause.logical_id) else { return Vec::new() };
-    let instance = node.or_else(|| instance_of(&cause.reason)).unwrap_or(UNKNOWN_INSTANCE);
+    let known = node.or_else(|| instance_of(&cause.reason));
+    let instance = known.unwrap_or("INSTANCE");
     let group = events
         .iter()
         .find(|event| event.resource_type == LOG_GROUP && !event.physical_id.is_empty())
         .map_or_else(|| "the stack's log group".to_owned(), |event| format!("log group {}", event.physical_id));
     let mut messages = vec![Message::new(format!("the boot log is stream node-{role}-{instance} of {group}"))];
-    if instance == UNKNOWN_INSTANCE && waited_for_coordinators(cause, events) {
+    if known.is_none() && waited_for_coordinators(cause, events) {
         messages.push(Message::new(format!(
             "the first workers report only after all coordinators have booted, so also read stream \
              node-coordinator-{instance}"

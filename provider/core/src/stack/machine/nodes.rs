@@ -13,7 +13,7 @@ use super::{Machine, Phase};
 use crate::failure::Message;
 use crate::ports::{CallError, CallErrorKind, CallResult, Group, GroupInstance, InstanceTags, Progress, StackEvent};
 use crate::stack::diagnosis::cause::{self, SUCCEEDED};
-use crate::template::{DEGRADED_STATUS, READY_STATUS};
+use crate::template::{COORDINATORS, DEGRADED_STATUS, READY_STATUS};
 use crate::time::{Millis, Timestamp};
 
 /// Delay between the start of a group's change and the first poll of its nodes.
@@ -440,7 +440,7 @@ impl Machine {
             let tag = |key: &str| Some(one_line(tags.get(&id)?.get(key)?, usize::MAX));
             let Some(words) = fields.status_tag().and_then(tag) else { continue };
             if let Some(coordinator) = cause::failed_coordinator(&words) {
-                let failed = (cause::COORDINATORS.to_lowercase(), coordinator.to_owned());
+                let failed = (COORDINATORS.to_lowercase(), coordinator.to_owned());
                 if !self.evidence.nodes.contains_key(coordinator) && !self.nodes.failed.contains(&failed) {
                     self.nodes.failed.push(failed);
                 }
