@@ -51,7 +51,7 @@ class PackageCache:
         self._settings = settings
         self._keys = keys
         self._folder = f"{FOLDER}/{settings.stack}"
-        # The folders whose archives this node has claimed, and is still downloading.
+        # The folders whose archives this node has claimed, and has not yet stored.
         self._claimed: set[str] = set()
         self._may_claim = True
 
@@ -64,23 +64,18 @@ class PackageCache:
         folder = f"{self._folder}/{wanted.sha256.lower()}"
         next_step = self._take(wanted, folder, archive)
         if next_step is not Step.UNPACK:
-            has_claim = next_step is Step.DOWNLOAD_FOR_ALL
             try:
-                origin.fetch(wanted, archive, in_ranges=has_claim)
+                origin.fetch(wanted, archive, in_ranges=next_step is Step.DOWNLOAD_FOR_ALL)
             except NodeError:
-                if folder in self._claimed:
-                    self._release(folder)
+                self._release(folder)
                 raise
-            finally:
-                self._claimed.discard(folder)
             if next_step is not Step.DOWNLOAD:
-                self._store_in_background(wanted, folder, archive, has_claim=has_claim)
+                self._store_in_background(wanted, folder, archive)
 
     def release_claims(self) -> None:
         """Lets other nodes download what this one will not finish, because its boot has failed."""
         self._may_claim = False
         for folder in list(self._claimed):
-            self._claimed.discard(folder)
             self._release(folder)
 
     def remove(self) -> None:
@@ -133,7 +128,7 @@ class PackageCache:
         self._claimed.add(folder)
         return True
 
-    def _store_in_background(self, wanted: Download, folder: str, archive: Path, *, has_claim: bool) -> None:
+    def _store_in_background(self, wanted: Download, folder: str, archive: Path) -> None:
         """The claim stays. Otherwise a node that has just missed the archive could claim it again."""
         upload = archive.with_suffix(".upload")
         upload.unlink(missing_ok=True)
@@ -142,16 +137,20 @@ class PackageCache:
         def store() -> None:
             try:
                 self._copy(str(upload), self._uri(f"{folder}/{ARCHIVE}"), *encryption.of_transfer(self._settings))
+                self._claimed.discard(folder)
             except NodeError as error:
                 log.info("%s was not stored in the root mount: %s", wanted.name, error)
-                if has_claim:
-                    self._release(folder)
+                self._release(folder)
             upload.unlink()
 
         # The boot's process outlives its signal until this ends.
         threading.Thread(target=store, daemon=False).start()
 
     def _release(self, folder: str) -> None:
+        """Leaves the claim of another node alone."""
+        if folder not in self._claimed:
+            return
+        self._claimed.discard(folder)
         with tolerated("other nodes may wait for this one's download"):
             self._run("s3", "rm", self._uri(f"{folder}/{CLAIM}"))
 

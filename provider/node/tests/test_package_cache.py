@@ -140,6 +140,19 @@ class Cache(WithBucket):
         self.assertRaises(NodeError, cache.fetch, WANTED, self.home / "presto.download")
         self.assertEqual((seen, self.objects), ([{}], {CLAIM: b"of the next node"}))
 
+    def test_its_failed_upload_then_leaves_the_next_claim_alone(self):
+        cache, threads, self.refused = PackageCache(self.aws, WORKER, S3Secrets), set(threading.enumerate()), ("cp",)
+
+        def download(_, file, **__):
+            cache.release_claims()
+            self.objects[CLAIM] = b"of the next node"
+            file.write_bytes(ARCHIVE)
+
+        self.origin.side_effect = download
+        cache.fetch(WANTED, self.home / "presto.download")
+        self.join_new_threads(threads)
+        self.assertEqual(self.objects, {CLAIM: b"of the next node"})
+
     def test_a_failed_boot_takes_no_claim(self):
         cache = PackageCache(self.aws, WORKER, S3Secrets)
         cache.release_claims()
