@@ -6,6 +6,7 @@ import json
 import re
 import threading
 from concurrent.futures import Future
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
@@ -76,8 +77,9 @@ class BesideAlluxio(OnNode):
         self.assertRaisesRegex(NodeError, "presto exited", Services().check)
 
 
-class CustomCatalogs(OnNode):
-    def test_catalogs_of_the_bootstrap_script_are_published(self):
+class UntilTheProxy(OnNode):
+    def setUp(self):
+        super().setUp()
         for module in ("root_mount", "secrets", "memory", "alluxio", "master", "s3_routes", "machine"):
             self.patch(f"starburst_node.boot.trino.{module}")
         self.patch("starburst_node.boot.trino.extensions")
@@ -86,10 +88,21 @@ class CustomCatalogs(OnNode):
         self.patch("starburst_node.boot.trino._find_place", return_value=PLACE)
         self.patch("starburst_node.boot.trino._serve_workers")
         self.patch("starburst_node.proxy.service.start", side_effect=NodeError("the test ends here"))
-        configuration = self.patch("starburst_node.boot.trino.configuration")
-        configuration.write.return_value.texts = {"listed": ""}
+        self.configuration = self.patch("starburst_node.boot.trino.configuration")
+        self.configuration.write.return_value.texts = {"listed": ""}
+
+    def test_a_bootstrap_script_and_a_query_log_wait_for_the_log_agent(self):
+        agent = Future()
+        agent.set_exception(NodeError("no agent"))
+        for own in [{"script": "s3://a/b"}, {"query_log": "queries"}]:
+            settings = replace(COORDINATOR, **own)
+            self.assertRaisesRegex(NodeError, "no agent", trino.boot, self.node, settings, mock.Mock(), agent)
+        self.configuration.run_script.assert_not_called()
+        self.assertRaisesRegex(NodeError, "ends here", trino.boot, self.node, COORDINATOR, mock.Mock(), agent)
+
+    def test_catalogs_of_the_bootstrap_script_are_published(self):
         files.write(self.home / "catalog/listed.properties", "")
-        configuration.run_script.side_effect = lambda *_: files.write(self.home / "catalog/crm.properties", "")
+        self.configuration.run_script.side_effect = lambda *_: files.write(self.home / "catalog/crm.properties", "")
         self.assertRaisesRegex(NodeError, "ends here", trino.boot, self.node, COORDINATOR, mock.Mock(), mock.Mock())
         self.assertEqual([page.read_text() for page in self.home.glob("public/custom-catalogs-*")], ["crm\n"])
 

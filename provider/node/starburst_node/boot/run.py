@@ -65,12 +65,11 @@ def _boot(node: Node, text: str) -> None:
     own = settings.parse(text)
     if isinstance(own, settings.TrinoSettings):
         _boot_trino(node, own)
-    else:
-        node.begin("starting the log agent")
-        _start_agent(node, own)
-    if isinstance(own, settings.MetastoreSettings):
+    elif isinstance(own, settings.MetastoreSettings):
+        _start_agent_first(node, own)
         metastore.boot(node, own)
     elif isinstance(own, settings.SupersetSettings):
+        _start_agent_first(node, own)
         superset.boot(node, own)
     files.write(node.home / BOOTED_FILE, node.aws.instance)
 
@@ -102,6 +101,11 @@ def _start_watch() -> None:
     files.write(paths.COMMAND, script, executable=True)
     machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
     machine.enable(services.WATCH)
+
+
+def _start_agent_first(node: Node, own: settings.Settings) -> None:
+    node.begin("starting the log agent")
+    _start_agent(node, own)
 
 
 def _start_agent(node: Node, own: settings.Settings) -> None:
