@@ -1447,7 +1447,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 63e5011d80b6ce2d33b15220b30bd35d4aaaffca1a1d8b6b55aa74327b73fa6d && exec bash node.sh boot
+        sha256sum node.sh | grep -q 90f7fedad41a70487afdc860903092a4680cf3e871c27852743de6fa7122bbf4 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -6019,17 +6019,28 @@ Resources:
         from starburst_node.system.waiting import in_background, retry
 
 
+        FEW_PROCESSORS = 4
+
+
+        def needs_files_of_alluxio(settings, engine):
+
+            return settings.has_alluxio and (
+                not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
+            )
+
+
         class Preparation:
             def __init__(self, aws, settings):
                 self._settings = settings
                 self.keys = in_background(lambda: retry(lambda: secrets.of_s3(aws, settings), 30))
                 self.cache = PackageCache(aws, settings, self.keys.result)
-
                 self.may_unpack_alluxio = threading.Event()
+                if machine.processors() > FEW_PROCESSORS:
+                    self.may_unpack_alluxio.set()
+                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
                 self._engine_package = in_background(self._unpack_engine)
                 self._alluxio_package = in_background(self._unpack_alluxio)
                 self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-                self.is_first = in_background(lambda: first_nodes.boot_together(aws))
                 self.system_packages = in_background(self._install_system_packages)
 
             def install(self):
@@ -6068,11 +6079,22 @@ Resources:
             def _unpack_alluxio(self):
                 if not self._settings.has_alluxio:
                     return
+                if self._can_download_alluxio_later():
+                    self.may_unpack_alluxio.wait()
                 package = releases.alluxio_package(self._settings)
                 if self._unpack(
                     package, paths.ALLUXIO, is_chosen=bool(self._settings.alluxio), wait=self.may_unpack_alluxio.wait
                 ):
                     alluxio_jars.separate_rest_resources(paths.ALLUXIO)
+
+            def _can_download_alluxio_later(self):
+
+                settings = self._settings
+                if settings.role != "worker" or not settings.version or paths.ALLUXIO.is_dir():
+                    return False
+                return (
+                    not needs_files_of_alluxio(settings, releases.trino(settings.version)) and self.is_first.result() is False
+                )
 
             def _unpack(
                 self, package, target, *, is_chosen, wait= lambda: None
@@ -6203,12 +6225,11 @@ Resources:
             own = settings.parse(text)
             if isinstance(own, settings.TrinoSettings):
                 _boot_trino(node, own)
-            else:
-                node.begin("starting the log agent")
-                _start_agent(node, own)
-            if isinstance(own, settings.MetastoreSettings):
+            elif isinstance(own, settings.MetastoreSettings):
+                _start_agent_first(node, own)
                 metastore.boot(node, own)
             elif isinstance(own, settings.SupersetSettings):
+                _start_agent_first(node, own)
                 superset.boot(node, own)
             files.write(node.home / BOOTED_FILE, node.aws.instance)
 
@@ -6240,6 +6261,11 @@ Resources:
             files.write(paths.COMMAND, script, executable=True)
             machine.start(services.WATCH, "root", [str(paths.COMMAND), "watch"])
             machine.enable(services.WATCH)
+
+
+        def _start_agent_first(node, own):
+            node.begin("starting the log agent")
+            _start_agent(node, own)
 
 
         def _start_agent(node, own):
@@ -6422,6 +6448,7 @@ Resources:
 
         import contextlib
         import threading
+        import time
         from collections.abc import Callable
         from concurrent.futures import Future
         from dataclasses import dataclass
@@ -6446,6 +6473,8 @@ Resources:
         from starburst_node.warm_up import run as warm_up
 
         START_SECONDS = 600
+
+        FIRST_QUERIES_SECONDS = 25
 
 
         @dataclass
@@ -6475,6 +6504,8 @@ Resources:
 
             def coordinator(self, client_path, engine_extended):
                 needs_alluxio = self._do_queries_need_alluxio(joins_others=False)
+                if needs_alluxio:
+                    self.may_unpack_alluxio.set()
                 storage_answers = waiting.in_background(self._check_storage)
 
                 def start_master():
@@ -6485,7 +6516,8 @@ Resources:
 
                 alluxio_answers = waiting.in_background(start_master)
                 engine_extended.result()
-                self._start_engine_first(alluxio_answers if needs_alluxio else None, storage_answers)
+                self._start_engine(alluxio_answers if needs_alluxio else storage_answers)
+                self.may_unpack_alluxio.set()
                 self.node.begin("testing the proxy")
                 client_path.wait()
                 with tolerated("the client address was not configured, and the watch will retry"):
@@ -6507,6 +6539,11 @@ Resources:
                     coordinators_booted.result()
                     self._start_alluxio(Worker)
 
+                def allow_unpacking():
+                    if joins_others:
+                        time.sleep(FIRST_QUERIES_SECONDS)
+                    self.may_unpack_alluxio.set()
+
                 coordinators_booted = waiting.in_background(wait_for_coordinators)
 
                 alluxio_answers = waiting.in_background(start_alluxio)
@@ -6514,7 +6551,9 @@ Resources:
                 with warm_up.around_start(node, settings, cluster, self.keys) if warms_up else contextlib.nullcontext():
                     if needs_alluxio:
                         node.begin("starting Alluxio")
-                    self._start_engine_first(alluxio_answers if needs_alluxio else None)
+                        self.may_unpack_alluxio.set()
+                    self._start_engine(alluxio_answers if needs_alluxio else None)
+                waiting.in_background(allow_unpacking)
                 if self._may_be_first:
                     node.begin("waiting for the coordinators")
                     self._started.wait_for(
@@ -6557,15 +6596,6 @@ Resources:
                         self.node.begin_serving()
                     alluxio_answers.result()
                     self._started.check_crashes()
-
-            def _start_engine_first(
-                self, needed_alluxio, storage_answers= None
-            ):
-
-                if needed_alluxio:
-                    self.may_unpack_alluxio.set()
-                self._start_engine(needed_alluxio or storage_answers)
-                self.may_unpack_alluxio.set()
 
             def _start_engine(self, storage_answers):
                 engine, server = self.cluster.engine, self.cluster.trino(self.settings)
@@ -7091,11 +7121,10 @@ Resources:
             storage,
             trino_cache,
         )
-        from starburst_node.boot.preparation import Preparation
+        from starburst_node.boot.preparation import Preparation, needs_files_of_alluxio
         from starburst_node.boot.start import Start
         from starburst_node.boot.topology import Topology
         from starburst_node.constants import LONGEST_BOOT_SECONDS
-        from starburst_node.engines.base import Engine
         from starburst_node.errors import NodeError
         from starburst_node.facts import Place, S3Secrets
         from starburst_node.node import Cluster, Node, tolerated
@@ -7116,7 +7145,7 @@ Resources:
             root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
             engine = preparation.install()
             alluxio_installed = waiting.in_background(partial(preparation.install_alluxio, log_agent))
-            needs_alluxio_first = _needs_files_of_alluxio(settings, engine)
+            needs_alluxio_first = needs_files_of_alluxio(settings, engine)
             if needs_alluxio_first:
                 preparation.may_unpack_alluxio.set()
                 alluxio_installed.result()
@@ -7178,13 +7207,6 @@ Resources:
             else:
                 compiled.result()
                 start.worker()
-
-
-        def _needs_files_of_alluxio(settings, engine):
-
-            return settings.has_alluxio and (
-                not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
-            )
 
 
         def _extend_engine(node, settings, cluster, keys):
@@ -11028,23 +11050,18 @@ Resources:
                 folder = f"{self._folder}/{wanted.sha256.lower()}"
                 next_step = self._take(wanted, folder, archive)
                 if next_step is not Step.UNPACK:
-                    has_claim = next_step is Step.DOWNLOAD_FOR_ALL
                     try:
-                        origin.fetch(wanted, archive, in_ranges=has_claim)
+                        origin.fetch(wanted, archive, in_ranges=next_step is Step.DOWNLOAD_FOR_ALL)
                     except NodeError:
-                        if folder in self._claimed:
-                            self._release(folder)
+                        self._release(folder)
                         raise
-                    finally:
-                        self._claimed.discard(folder)
                     if next_step is not Step.DOWNLOAD:
-                        self._store_in_background(wanted, folder, archive, has_claim=has_claim)
+                        self._store_in_background(wanted, folder, archive)
 
             def release_claims(self):
 
                 self._may_claim = False
                 for folder in list(self._claimed):
-                    self._claimed.discard(folder)
                     self._release(folder)
 
             def remove(self):
@@ -11097,7 +11114,7 @@ Resources:
                 self._claimed.add(folder)
                 return True
 
-            def _store_in_background(self, wanted, folder, archive, *, has_claim):
+            def _store_in_background(self, wanted, folder, archive):
 
                 upload = archive.with_suffix(".upload")
                 upload.unlink(missing_ok=True)
@@ -11106,16 +11123,20 @@ Resources:
                 def store():
                     try:
                         self._copy(str(upload), self._uri(f"{folder}/{ARCHIVE}"), *encryption.of_transfer(self._settings))
+                        self._claimed.discard(folder)
                     except NodeError as error:
                         log.info("%s was not stored in the root mount: %s", wanted.name, error)
-                        if has_claim:
-                            self._release(folder)
+                        self._release(folder)
                     upload.unlink()
 
 
                 threading.Thread(target=store, daemon=False).start()
 
             def _release(self, folder):
+
+                if folder not in self._claimed:
+                    return
+                self._claimed.discard(folder)
                 with tolerated("other nodes may wait for this one's download"):
                     self._run("s3", "rm", self._uri(f"{folder}/{CLAIM}"))
 
@@ -17591,6 +17612,7 @@ Resources:
 
         from __future__ import annotations
 
+        import os
         import threading
         from collections.abc import Mapping, Sequence
         from dataclasses import dataclass
@@ -17627,6 +17649,10 @@ Resources:
         def add_user(name, home):
             if not process.succeeds("id", name):
                 process.run("useradd", "--system", "--home-dir", home, name)
+
+
+        def processors():
+            return len(os.sched_getaffinity(0))
 
 
         def memory_mib():

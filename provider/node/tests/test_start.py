@@ -10,7 +10,7 @@ from unittest import mock
 
 from starburst_node import releases
 from starburst_node.alluxio_servers.server import Problem
-from starburst_node.boot import alluxio, first_nodes, trino
+from starburst_node.boot import alluxio, first_nodes, preparation
 from starburst_node.boot.start import Start
 from starburst_node.errors import NodeError
 from starburst_node.facts import S3Secrets, Slot
@@ -102,7 +102,19 @@ class Order(OnNode):
             "starburst_node.boot.start.Start._start_engine", new=lambda *_: self.assertFalse(self.may_unpack.is_set())
         )
         self.start(TIERED).worker()
-        self.assertTrue(self.may_unpack.is_set())
+        self.assertTrue(self.may_unpack.wait(30))
+
+    def test_a_joining_worker_warms_up_and_runs_its_first_queries_before_that(self):
+        def note(step):
+            self.steps.append(f"{step}, unpacks" if self.may_unpack.is_set() else step)
+
+        self.patch("starburst_node.warm_up.run.is_possible", return_value=True)
+        self.patch("starburst_node.warm_up.run.has_serving_worker", return_value=True)
+        self.patch("starburst_node.warm_up.run.WarmUp").return_value.run.side_effect = partial(note, "warm-up")
+        pause = self.patch("starburst_node.boot.start.time").sleep
+        pause.side_effect = lambda _: self.serves.wait(30) and note("queries")
+        self.start(TIERED, lambda: self.may_unpack.wait(30)).worker()
+        self.assertEqual(self.steps, ["engine", "warm-up", "serves", "queries", "alluxio"])
 
     def test_a_missing_package_of_alluxio_still_fails_the_boot(self):
         missing = mock.Mock(side_effect=NodeError("404"))
@@ -124,7 +136,37 @@ class Order(OnNode):
             (replace(TIERED, script="s3://a/b"), 483, True),
             (TIERED, 476, True),
         ]:
-            self.assertEqual(trino._needs_files_of_alluxio(settings, releases.trino(release)), expected)
+            self.assertEqual(preparation.needs_files_of_alluxio(settings, releases.trino(release)), expected)
+
+
+class DownloadOfAlluxio(OnNode):
+    def waits(self, settings, processors=2, is_first=False):
+        """Returns whether the download begins only once the engine allows the unpacking."""
+        self.patch("starburst_node.paths.ALLUXIO", new=self.home / "alluxio")
+        self.patch("starburst_node.system.machine.processors", return_value=processors)
+        self.patch("starburst_node.boot.preparation.in_background")
+        own = preparation.Preparation(self.aws, settings)
+        own.is_first.result.return_value = is_first
+        own.cache.fetch = mock.Mock(side_effect=NodeError("downloads"))
+        if not own.may_unpack_alluxio.is_set():
+            own.may_unpack_alluxio.wait = mock.Mock(side_effect=NodeError("waits"))
+        with self.assertRaises(NodeError) as raised:
+            own._unpack_alluxio()
+        return str(raised.exception) == "waits"
+
+    def test_only_a_small_later_worker_that_can_do_without_it_waits(self):
+        later = replace(TIERED, version=483)
+        self.assertTrue(self.waits(later))
+        for arguments in [
+            (later, 8),
+            (later, 2, True),
+            (later, 2, None),
+            (replace(later, version=476),),
+            (replace(later, mode="cluster"),),
+            (replace(later, script="s3://a/b"),),
+            (replace(COORDINATOR, mode="tiered", version=483),),
+        ]:
+            self.assertFalse(self.waits(*arguments), arguments)
 
 
 class WhileAlluxioStarts(OnNode):

@@ -19,18 +19,29 @@ from starburst_node.system.aws import Aws
 from starburst_node.system.log import log
 from starburst_node.system.waiting import in_background, retry
 
+# Alluxio's package takes a processor for many seconds, which a node with so few needs to start and warm up the engine.
+FEW_PROCESSORS = 4
+
+
+def needs_files_of_alluxio(settings: TrinoSettings, engine: Engine) -> bool:
+    """Returns whether the engine cannot start before Alluxio is configured. A script may change any file."""
+    return settings.has_alluxio and (
+        not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
+    )
+
 
 class Preparation:
     def __init__(self, aws: Aws, settings: TrinoSettings) -> None:
         self._settings = settings
         self.keys = in_background(lambda: retry(lambda: secrets.of_s3(aws, settings), 30))
         self.cache = PackageCache(aws, settings, self.keys.result)
-        # Unpacking takes a processor for many seconds, which a small node needs to start the engine.
         self.may_unpack_alluxio = threading.Event()
+        if machine.processors() > FEW_PROCESSORS:
+            self.may_unpack_alluxio.set()
+        self.is_first = in_background(lambda: first_nodes.boot_together(aws))
         self._engine_package = in_background(self._unpack_engine)
         self._alluxio_package = in_background(self._unpack_alluxio)
         self.topology = in_background(lambda: retry(lambda: topology.read(aws), 60))
-        self.is_first = in_background(lambda: first_nodes.boot_together(aws))
         self.system_packages = in_background(self._install_system_packages)
 
     def install(self) -> Engine:
@@ -69,11 +80,22 @@ class Preparation:
     def _unpack_alluxio(self) -> None:
         if not self._settings.has_alluxio:
             return
+        if self._can_download_alluxio_later():
+            self.may_unpack_alluxio.wait()
         package = releases.alluxio_package(self._settings)
         if self._unpack(
             package, paths.ALLUXIO, is_chosen=bool(self._settings.alluxio), wait=self.may_unpack_alluxio.wait
         ):
             alluxio_jars.separate_rest_resources(paths.ALLUXIO)
+
+    def _can_download_alluxio_later(self) -> bool:
+        """A later worker finds the archive in the bucket or the mirror. Other nodes may face a slow site."""
+        settings = self._settings
+        if settings.role != "worker" or not settings.version or paths.ALLUXIO.is_dir():
+            return False
+        return (
+            not needs_files_of_alluxio(settings, releases.trino(settings.version)) and self.is_first.result() is False
+        )
 
     def _unpack(
         self, package: Download, target: Path, *, is_chosen: bool, wait: Callable[[], object] = lambda: None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import threading
+import time
 from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass
@@ -28,6 +29,8 @@ from starburst_node.system.trino import NO_ANSWER
 from starburst_node.warm_up import run as warm_up
 
 START_SECONDS = 600
+# The coordinator uses a new worker within ten seconds. Its first queries find an empty cache.
+FIRST_QUERIES_SECONDS = 25
 
 
 @dataclass
@@ -57,6 +60,8 @@ class Start:
 
     def coordinator(self, client_path: ClientPath, engine_extended: Future[None]) -> None:
         needs_alluxio = self._do_queries_need_alluxio(joins_others=False)
+        if needs_alluxio:
+            self.may_unpack_alluxio.set()
         storage_answers = waiting.in_background(self._check_storage)
 
         def start_master() -> None:
@@ -67,7 +72,8 @@ class Start:
 
         alluxio_answers = waiting.in_background(start_master)
         engine_extended.result()
-        self._start_engine_first(alluxio_answers if needs_alluxio else None, storage_answers)
+        self._start_engine(alluxio_answers if needs_alluxio else storage_answers)
+        self.may_unpack_alluxio.set()
         self.node.begin("testing the proxy")
         client_path.wait()
         with tolerated("the client address was not configured, and the watch will retry"):
@@ -89,6 +95,11 @@ class Start:
             coordinators_booted.result()
             self._start_alluxio(Worker)
 
+        def allow_unpacking() -> None:
+            if joins_others:
+                time.sleep(FIRST_QUERIES_SECONDS)
+            self.may_unpack_alluxio.set()
+
         coordinators_booted = waiting.in_background(wait_for_coordinators)
         # An image may have Alluxio. It then starts at once, so that it does not slow down the first queries.
         alluxio_answers = waiting.in_background(start_alluxio)
@@ -96,7 +107,9 @@ class Start:
         with warm_up.around_start(node, settings, cluster, self.keys) if warms_up else contextlib.nullcontext():
             if needs_alluxio:
                 node.begin("starting Alluxio")
-            self._start_engine_first(alluxio_answers if needs_alluxio else None)
+                self.may_unpack_alluxio.set()
+            self._start_engine(alluxio_answers if needs_alluxio else None)
+        waiting.in_background(allow_unpacking)
         if self._may_be_first:
             node.begin("waiting for the coordinators")
             self._started.wait_for(
@@ -139,15 +152,6 @@ class Start:
                 self.node.begin_serving()
             alluxio_answers.result()
             self._started.check_crashes()
-
-    def _start_engine_first(
-        self, needed_alluxio: Future[None] | None, storage_answers: Future[None] | None = None
-    ) -> None:
-        """Lets Alluxio be unpacked after the engine's start, unless the engine waits for it."""
-        if needed_alluxio:
-            self.may_unpack_alluxio.set()
-        self._start_engine(needed_alluxio or storage_answers)
-        self.may_unpack_alluxio.set()
 
     def _start_engine(self, storage_answers: Future[None] | None) -> None:
         engine, server = self.cluster.engine, self.cluster.trino(self.settings)

@@ -20,11 +20,10 @@ from starburst_node.boot import (
     storage,
     trino_cache,
 )
-from starburst_node.boot.preparation import Preparation
+from starburst_node.boot.preparation import Preparation, needs_files_of_alluxio
 from starburst_node.boot.start import Start
 from starburst_node.boot.topology import Topology
 from starburst_node.constants import LONGEST_BOOT_SECONDS
-from starburst_node.engines.base import Engine
 from starburst_node.errors import NodeError
 from starburst_node.facts import Place, S3Secrets
 from starburst_node.node import Cluster, Node, tolerated
@@ -45,7 +44,7 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation, log_agen
     root_region = waiting.in_background(lambda: root_mount.region(node.aws, settings, keys))
     engine = preparation.install()
     alluxio_installed = waiting.in_background(partial(preparation.install_alluxio, log_agent))
-    needs_alluxio_first = _needs_files_of_alluxio(settings, engine)
+    needs_alluxio_first = needs_files_of_alluxio(settings, engine)
     if needs_alluxio_first:
         preparation.may_unpack_alluxio.set()
         alluxio_installed.result()
@@ -107,13 +106,6 @@ def boot(node: Node, settings: TrinoSettings, preparation: Preparation, log_agen
     else:
         compiled.result()
         start.worker()
-
-
-def _needs_files_of_alluxio(settings: TrinoSettings, engine: Engine) -> bool:
-    """Returns whether the engine cannot start before Alluxio is configured. A script may change any file."""
-    return settings.has_alluxio and (
-        not settings.is_tiered or bool(settings.script) or engine.supports("alluxio-client")
-    )
 
 
 def _extend_engine(node: Node, settings: TrinoSettings, cluster: Cluster, keys: S3Secrets) -> None:

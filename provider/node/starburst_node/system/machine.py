@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import threading
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -38,6 +39,10 @@ def java_home(release: int) -> Path:
 def add_user(name: str, home: Path) -> None:
     if not process.succeeds("id", name):
         process.run("useradd", "--system", "--home-dir", home, name)
+
+
+def processors() -> int:
+    return len(os.sched_getaffinity(0))
 
 
 def memory_mib() -> int:
