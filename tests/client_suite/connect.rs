@@ -36,6 +36,7 @@ pub fn command(folder: &Path, endpoint: &str, arguments: &[&str]) -> Result<Comm
 
 /// A stack with one coordinator, and a server that answers as that coordinator.
 struct Cluster {
+    simulator: Arc<fake::World>,
     server: fake::Server,
     trino: Arc<Mutex<coordinator::State>>,
     port: u16,
@@ -71,7 +72,7 @@ impl Cluster {
         let groups = call("autoscaling", "DescribeAutoScalingGroups", json!({}))?;
         let node = groups["AutoScalingGroups"][0]["Instances"][0]["InstanceId"].as_str().context("a coordinator")?;
         let server = runtime.block_on(fake::serve(Arc::clone(&simulator)))?;
-        let cluster = Self { server, trino, port, folder: TempDir::new()?, _runtime: runtime };
+        let cluster = Self { simulator, server, trino, port, folder: TempDir::new()?, _runtime: runtime };
         node.clone_into(&mut cluster.trino().node_id);
         Ok(cluster)
     }
@@ -148,6 +149,20 @@ fn unreachable_cluster_suggests_inputs() -> Result<()> {
     or_skip(Cluster::new(Some(CLOSED), "no").and_then(|cluster| {
         let inputs = ["presto.allowExternalAccessOnHttp", "presto.externalAccessCidrs", "ec2.sessionManager"];
         fails_with(cluster.connect(&[STACK])?, &inputs)
+    }))
+}
+
+#[test]
+fn a_running_update_is_named_first() -> Result<()> {
+    or_skip(Cluster::new(Some(CLOSED), "no").and_then(|cluster| {
+        let idle = cluster.connect(&[STACK])?.failure()?.stderr;
+        ensure!(!idle.contains("the stack is in"), "{idle}");
+        // A real update of this stack would end before the command asks.
+        let begin = |stack: &mut fake::stacks::Stack| "UPDATE_IN_PROGRESS".clone_into(&mut stack.status);
+        cluster
+            .simulator
+            .with(|state| state.places.values_mut().flat_map(|place| place.stacks.values_mut()).for_each(begin));
+        fails_with(cluster.connect(&[STACK])?, &["machine\n  the stack is in UPDATE_IN_PROGRESS"])
     }))
 }
 

@@ -6,6 +6,7 @@ use futures_util::future::select_ok;
 use reqwest::Url;
 use starburst_core::cluster::CoordinatorEndpoint;
 use starburst_core::failure::{Client, Message};
+use starburst_core::stack::status::StackStatus;
 use starburst_schema::fields::{ec2, presto};
 
 use super::trino::Trino;
@@ -32,6 +33,12 @@ impl Search<'_> {
         let url =
             self.coordinator_endpoint.address.as_deref().and_then(|address| at(&named, address, None)).unwrap_or(named);
         let mut tried = Vec::new();
+        let status = &self.coordinator_endpoint.status;
+        if StackStatus::from(status.as_str()).is_busy() {
+            tried.push(format!(
+                "the stack is in {status}, so no coordinator may be ready; `status` shows that. If one is:"
+            ));
+        }
         if self.connect.via != Some(ConnectionMethod::SessionManager) {
             match self.by_network(&url).await {
                 Ok(trino) => return Ok(trino),
