@@ -1447,7 +1447,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 90f7fedad41a70487afdc860903092a4680cf3e871c27852743de6fa7122bbf4 && exec bash node.sh boot
+        sha256sum node.sh | grep -q d6a56f1f91d96898bf284db791ffc1c086224c9e08edec76d5be8f2cea28d217 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -7656,6 +7656,8 @@ Resources:
         NODE_USER = "starburst-node"
         MAINTENANCE_USER = "starburst-maintenance"
         SUPERSET_USER = "superset"
+
+        RANDOM_USER_PREFIX = "catalogs-"
 
         METASTORE_PORT = 9083
         ALLUXIO_JOURNAL_PORT = 19200
@@ -14279,13 +14281,13 @@ Resources:
         import json
         from typing import Any
 
-        from starburst_node.constants import DEFAULT_MAX_QUEUED, NODE_USER
+        from starburst_node.constants import DEFAULT_MAX_QUEUED, NODE_USER, RANDOM_USER_PREFIX
         from starburst_node.paths import OWN_ETC, TRINO_ETC
         from starburst_node.render import grants, properties
         from starburst_node.settings import CoordinatorSettings
 
 
-        OWN_USERS = f"catalogs-[0-9a-f]{{32}}|{NODE_USER}"
+        OWN_USERS = f"{RANDOM_USER_PREFIX}[0-9a-f]{{32}}|{NODE_USER}"
         GROUPS = f"{OWN_ETC}/queues.json"
         LIFT_MEMORY = ("resource_overcommit", "retry_policy")
         ANY_MEMORY = "100TB"
@@ -19689,7 +19691,7 @@ Resources:
         from secrets import token_hex
 
         from starburst_node import catalog_files, catalog_list, catalog_statements
-        from starburst_node.constants import CATALOGS_TAG, LIST_PORT, NODE_USER
+        from starburst_node.constants import CATALOGS_TAG, LIST_PORT, NODE_USER, RANDOM_USER_PREFIX
         from starburst_node.decide.catalogs import Action, Failure, Observation, changed, decide
         from starburst_node.errors import NodeError
         from starburst_node.node import Cluster, Node
@@ -19883,7 +19885,7 @@ Resources:
 
             def _hidden_user(self):
 
-                return NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
+                return NODE_USER if self._trino.has_login else RANDOM_USER_PREFIX + token_hex(16)
         EOF
         cat >starburst_node/watch/delivery.py <<'EOF'
 

@@ -34,6 +34,8 @@ CHECK_SECONDS = 300
 NODE_USER = "starburst-node"
 MAINTENANCE_USER = "starburst-maintenance"
 SUPERSET_USER = "superset"
+# Without a login, the user for catalog changes is this and 32 random hexadecimal digits.
+RANDOM_USER_PREFIX = "catalogs-"
 
 METASTORE_PORT = 9083
 ALLUXIO_JOURNAL_PORT = 19200

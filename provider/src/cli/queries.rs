@@ -14,7 +14,7 @@ use starburst_core::cluster::status;
 use starburst_core::failure::{Client, Message};
 use starburst_core::ports::{CallResult, Price, currency_prefix};
 use starburst_core::stack::diagnosis::call_failure::from_call;
-use starburst_core::template::{MAINTENANCE_USER, NODE_USER};
+use starburst_core::template::{MAINTENANCE_USER, NODE_USER, RANDOM_USER_PREFIX};
 use starburst_core::text::shortened;
 use starburst_core::time::{Millis, Timestamp};
 use starburst_schema::fields::monitoring::QUERY_LOG_RETENTION_DAYS;
@@ -102,7 +102,14 @@ pub fn run(queries: &Queries, client: Client) -> ExitCode {
     queries.aws.read(&queries.stack, client, async |aws, ports| {
         let stack = status::stack(ports, &queries.stack).await?;
         let Some(group) = status::stack_output(&stack, "queryLogGroupName") else {
-            eprintln!("{} has no query log: set {}", stack.name, Message::of(&QUERY_LOG_RETENTION_DAYS).render(client));
+            let name = &stack.name;
+            if stack.status == "DELETE_COMPLETE" {
+                eprintln!(
+                    "{name} is deleted; if it had a query log, the log group's name starts with {name}-QueryLog-"
+                );
+            } else {
+                eprintln!("{name} has no query log: set {}", Message::of(&QUERY_LOG_RETENTION_DAYS).render(client));
+            }
             return Ok(ExitCode::FAILURE);
         };
         let selection = read(queries, &aws.logs, &group, ports.clock.now()).await.map_err(|error| from_call(&error))?;
@@ -144,8 +151,7 @@ impl Selection {
         let record: Record = serde_json::from_str(&line).ok()?;
         let time = |text: &str| DateTime::from_str(text, Format::DateTimeWithOffset).ok();
         let (created, ended, has_failed) = (time(&record.created)?, time(&record.ended)?, record.result != "finished");
-        let is_of_cluster = [NODE_USER, MAINTENANCE_USER].contains(&record.user.as_str());
-        let is_of_user = queries.user.as_ref().map_or(!is_of_cluster, |user| *user == record.user);
+        let is_of_user = queries.user.as_ref().map_or(!is_of_cluster(&record.user), |user| *user == record.user);
         if !is_of_user || queries.failed && !has_failed {
             return Some(());
         }
@@ -223,6 +229,11 @@ impl Selection {
             queries.since
         )
     }
+}
+
+fn is_of_cluster(user: &str) -> bool {
+    let is_random = |digits: &str| digits.len() == 32 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+    [NODE_USER, MAINTENANCE_USER].contains(&user) || user.strip_prefix(RANDOM_USER_PREFIX).is_some_and(is_random)
 }
 
 fn tenths(number: f64) -> Json {

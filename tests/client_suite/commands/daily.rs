@@ -169,6 +169,24 @@ async fn queries_reads_a_hundred_thousand_records() -> Result<()> {
 }
 
 #[test(flavor = "multi_thread")]
+async fn queries_leaves_out_the_clusters_own_and_names_the_log_of_a_deleted_stack() -> Result<()> {
+    let aws = Aws::with_cluster(1).await?;
+    let time = "2026-01-01T10:00:00Z";
+    let record = |user: &str| json!({ "queryId": user, "user": user, "cpuSeconds": 1, "result": "finished", "created": time, "ended": time });
+    let users = ["starburst-node", "catalogs-a2d1127cd952facd06a3941060af55a0", "catalogs-team"];
+    aws.log("QueryLogGroupName", "i-1", users.map(|user| (0, record(user).to_string())))?;
+    assert_eq!(aws.json("queries large").await?, json!([record("catalogs-team")]));
+
+    let stacks = aws.call("cloudformation", "DescribeStacks", json!({ "StackName": NAME }))?;
+    let arn = stacks["Stacks"][0]["StackId"].as_str().context("an ARN")?;
+    aws.call("cloudformation", "DeleteStack", json!({ "StackName": NAME }))?;
+    aws.run(&["watch", arn]).await?;
+    let error = aws.run(&["queries", arn]).await?.failure()?.stderr;
+    ensure!(error.contains("is deleted") && error.contains("large-QueryLog-"), "{error}");
+    Ok(())
+}
+
+#[test(flavor = "multi_thread")]
 async fn queries_keeps_to_the_quota_and_repeats_a_throttled_page() -> Result<()> {
     const PAGES: u64 = 20;
     let aws = Aws::with_cluster(1).await?;

@@ -39,6 +39,8 @@ pub const OWN_S3_ACCESS: &str = string("OWN_S3_ACCESS");
 pub const CHECK_KEYWORDS: &str = string("CHECK_KEYWORDS");
 /// The user as whom a coordinator changes catalogs.
 pub const NODE_USER: &str = string("NODE_USER");
+/// Without a login, that user is this and 32 random hexadecimal digits.
+pub const RANDOM_USER_PREFIX: &str = string("RANDOM_USER_PREFIX");
 /// The user as whom a coordinator maintains tables.
 pub const MAINTENANCE_USER: &str = string("MAINTENANCE_USER");
 /// The longest time between two reports on the maintained tables.

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from starburst_node.constants import DEFAULT_MAX_QUEUED, NODE_USER
+from starburst_node.constants import DEFAULT_MAX_QUEUED, NODE_USER, RANDOM_USER_PREFIX
 from starburst_node.paths import OWN_ETC, TRINO_ETC
 from starburst_node.render import grants, properties
 from starburst_node.settings import CoordinatorSettings
 
 # The users of the node's own statements.
-OWN_USERS = f"catalogs-[0-9a-f]{{32}}|{NODE_USER}"
+OWN_USERS = f"{RANDOM_USER_PREFIX}[0-9a-f]{{32}}|{NODE_USER}"
 GROUPS = f"{OWN_ETC}/queues.json"
 LIFT_MEMORY = ("resource_overcommit", "retry_policy")
 ANY_MEMORY = "100TB"

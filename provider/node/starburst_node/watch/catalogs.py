@@ -9,7 +9,7 @@ from itertools import product
 from secrets import token_hex
 
 from starburst_node import catalog_files, catalog_list, catalog_statements
-from starburst_node.constants import CATALOGS_TAG, LIST_PORT, NODE_USER
+from starburst_node.constants import CATALOGS_TAG, LIST_PORT, NODE_USER, RANDOM_USER_PREFIX
 from starburst_node.decide.catalogs import Action, Failure, Observation, changed, decide
 from starburst_node.errors import NodeError
 from starburst_node.node import Cluster, Node
@@ -203,4 +203,4 @@ class Catalogs:
 
     def _hidden_user(self) -> str:
         """Returns a name whose queries the rules hide. Without a login anybody could use it, so it is random."""
-        return NODE_USER if self._trino.has_login else f"catalogs-{token_hex(16)}"
+        return NODE_USER if self._trino.has_login else RANDOM_USER_PREFIX + token_hex(16)
