@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 use real_clients::pulumi::DESTROY;
 use serde_json::json;
-use starburst_tests::real::{Cluster, Options, Program, RealWorld, s3};
+use starburst_tests::real::{Cluster, Options, Program, RealWorld};
 
 /// A coordinator and a worker, which do not get as far as a query.
 const MEMORY: u64 = 6;
@@ -81,8 +81,8 @@ fn a_property_that_trino_does_not_know_is_named() -> Result<()> {
 #[test(slow)]
 fn a_root_mount_that_cannot_be_written_fails_before_alluxio_starts() -> Result<()> {
     // The nodes' role may write to any root mount. Keys that S3 does not know may not.
-    let keys = json!({ "accessKey": "AKIAAAAAAAAAAAAAAAAA", "secretKey": "made-up", "endpoint": s3::endpoint() });
-    fails_with_input("s3", keys, &["alluxio.s3RootMount", "cannot be written"])
+    let keys = json!({ "accessKey": "AKIAAAAAAAAAAAAAAAAA", "secretKey": "made-up" });
+    fails(&["alluxio.s3RootMount", "cannot be written"], |_| Ok(Program::readme()?.with("s3", keys).s3_endpoint()))
 }
 
 #[test(slow)]
