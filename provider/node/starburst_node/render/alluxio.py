@@ -91,6 +91,8 @@ def site(settings: TrinoSettings, place: Place, secrets: S3Secrets) -> str:
         # A demoted master forgets where the blocks are, but not its workers. If it led again, they would not report
         # their blocks, and every load job would fail.
         "alluxio.master.journal.exit.on.demotion": "true",
+        # Before it leads, a master would stop its server for standbys, which can wait minutes for a connection.
+        "alluxio.standby.master.grpc.enabled": "false",
         # Without pings, a write to a lost worker waits for 30 minutes. Workers refuse more frequent ones.
         "alluxio.user.network.streaming.keepalive.time": "30s",
         # The check sends cluster details to Alluxio's vendor.
