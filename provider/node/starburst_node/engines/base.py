@@ -66,6 +66,10 @@ class Engine:
         """Returns the options that only this engine needs."""
         return []
 
+    def node_properties(self) -> dict[str, object]:
+        """Returns the lines of config.properties for all nodes."""
+        return {}
+
     def coordinator_properties(self) -> dict[str, object]:
         return {"discovery-server.enabled": "true"}
 

@@ -19,6 +19,11 @@ class TrinoEngine(Engine):
     def jvm_options(self) -> list[str]:
         return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
 
+    def node_properties(self) -> dict[str, object]:
+        # After 15 seconds, a busy or paused node would answer with status 500, which fails the query. With a longer
+        # time, the caller times out first, and retries.
+        return {"http-server.http2.stream-idle-timeout": "5m"}
+
     def coordinator_properties(self) -> dict[str, object]:
         return {}
 

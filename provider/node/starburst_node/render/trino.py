@@ -70,6 +70,7 @@ def config_properties(settings: TrinoSettings, engine: Engine, place: Place, sha
         "http-server.http.port": settings.port,
         "discovery.uri": f"http://{discovery}:{settings.port}",
         "internal-communication.shared-secret": shared_secret,
+        **engine.node_properties(),
     }
     if settings.catalog_management == "dynamic":
         config["catalog.management"] = "dynamic"
