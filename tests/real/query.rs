@@ -26,24 +26,62 @@ pub fn query(coordinator: &str, sql: &str, limit: Duration) -> Result<Vec<Value>
 ///
 /// Those of [`query`].
 pub fn query_as(who: &[&str], coordinator: &str, sql: &str, limit: Duration) -> Result<Vec<Value>> {
-    let deadline = Instant::now() + limit;
-    let statement = format!("{coordinator}/v1/statement");
-    let mut response = request(who, deadline, &["-X", "POST", "-H", CAPABILITIES, "--data-binary", sql, &statement])?;
+    let mut statement = Statement::start(who, coordinator, sql, limit)?;
     let mut rows = Vec::new();
     loop {
-        if let Some(error) = response.get("error") {
-            bail!("{sql}: {}", error["message"].as_str().unwrap_or_default());
+        rows.extend(statement.response["data"].as_array().cloned().unwrap_or_default());
+        if !statement.advance()? {
+            return Ok(rows);
         }
-        rows.extend(response["data"].as_array().cloned().unwrap_or_default());
-        let Some(next) = response["nextUri"].as_str().map(str::to_owned) else { return Ok(rows) };
-        response = match request(who, deadline, &[&next]) {
-            Ok(response) => response,
-            Err(error) => {
-                // Cancel the abandoned query. A draining coordinator would otherwise wait minutes for it.
-                let _ = request(who, Instant::now() + CANCEL, &["-X", "DELETE", &next]);
-                return Err(error.context(format!("{sql} within {limit:?}")));
-            }
-        };
+    }
+}
+
+/// A statement whose client asks for one response at a time, each on a new connection.
+pub struct Statement<'a> {
+    who: &'a [&'a str],
+    sql: &'a str,
+    limit: Duration,
+    deadline: Instant,
+    /// The last response.
+    pub response: Value,
+}
+
+impl<'a> Statement<'a> {
+    /// Sends a statement, which must end within `limit`.
+    pub fn start(who: &'a [&'a str], coordinator: &str, sql: &'a str, limit: Duration) -> Result<Self> {
+        let (deadline, url) = (Instant::now() + limit, format!("{coordinator}/v1/statement"));
+        let response = request(who, deadline, &["-X", "POST", "-H", CAPABILITIES, "--data-binary", sql, &url])?;
+        Ok(Self { who, sql, limit, deadline, response })
+    }
+
+    /// Gets the next response, if there is one.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`query`].
+    pub fn advance(&mut self) -> Result<bool> {
+        if let Some(error) = self.response.get("error") {
+            bail!("{}: {}", self.sql, error["message"].as_str().unwrap_or_default());
+        }
+        let Some(next) = self.response["nextUri"].as_str() else { return Ok(false) };
+        self.response = request(self.who, self.deadline, &[next])
+            .inspect_err(|_| self.cancel())
+            .with_context(|| format!("{} within {:?}", self.sql, self.limit))?;
+        Ok(true)
+    }
+
+    /// Gets responses until one meets a condition. The statement must not end before.
+    pub fn advance_until(&mut self, holds: impl Fn(&Value) -> bool) -> Result<()> {
+        while !holds(&self.response) {
+            ensure!(self.advance()?, "{} has ended", self.sql);
+        }
+        Ok(())
+    }
+
+    pub fn cancel(&self) {
+        if let Some(next) = self.response["nextUri"].as_str() {
+            let _ = request(self.who, Instant::now() + CANCEL, &["-X", "DELETE", next]);
+        }
     }
 }
 

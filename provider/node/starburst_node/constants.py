@@ -34,6 +34,8 @@ CHECK_SECONDS = 300
 NODE_USER = "starburst-node"
 MAINTENANCE_USER = "starburst-maintenance"
 SUPERSET_USER = "superset"
+# Trino's name for requests that are signed with the shared secret.
+INTERNAL_USER = "<internal>"
 # Without a login, the user for catalog changes is this and 32 random hexadecimal digits.
 RANDOM_USER_PREFIX = "catalogs-"
 

@@ -12,8 +12,9 @@ from starburst_node.errors import NodeError
 from starburst_node.facts import Slot
 from starburst_node.own_queries import OwnQueries
 from starburst_node.system import files
-from starburst_node.system.trino import COUNTER, WAITING_TASKS, Trino
+from starburst_node.system.trino import COUNTER, WAITING_TASKS, Counts, Trino
 from starburst_node.watch import run, status
+from starburst_node.watch.abandoned import AbandonedQueries
 from starburst_node.watch.drain import Drain
 from starburst_node.watch.duty import Duty, PollResult
 from starburst_node.watch.health import Health
@@ -111,6 +112,32 @@ class Draining(OnNode):
                 "/v1/query": [{"state": "RUNNING", "queryStats": {"elapsedTime": "1.50m"}}, {"state": "FINISHED"}],
             }
             self.assertEqual(Trino(CLUSTER.engine, "", "", self.serve(answers), "").oldest_query("127.0.0.1"), age)
+
+    def test_a_query_that_only_waits_for_its_client_holds_no_worker(self):
+        answers = {
+            "/metrics": f"{COUNTER.format('Submitted')} 10\n{COUNTER.format('Completed')} 9\n",
+            "/v1/query": [{"state": "FINISHING", "queryStats": {"elapsedTime": "1.50m"}}],
+        }
+        self.assertEqual(Trino(CLUSTER.engine, "", "", self.serve(answers), "").oldest_query("127.0.0.1"), 0)
+
+    def test_only_a_silent_reader_without_a_connection_is_abandoned(self):
+        def query(name, kind, client):
+            return {"queryId": name, "queryType": kind, "state": "RUNNING", "session": {"remoteUserAddress": client}}
+
+        queries = [("gone", "SELECT", "10.1.0.1"), ("polls", "SELECT", "10.1.0.1"), ("writes", "INSERT", "10.1.0.1")]
+        queries += [("pauses", "SELECT", "10.1.0.2"), ("pauses too", "SELECT", "10.1.0.3")]
+        answers = {f"/v1/query/{name}": {"queryStats": {"lastHeartbeat": 0}} for name, _, _ in queries}
+        answers["/v1/query"] = [query(*one) for one in queries]
+        sockets = "0 0 10.0.0.5:18080 10.1.0.2:50001\n0 0 [::ffff:10.0.0.5]:8080 [::ffff:10.1.0.3]:50002 \n"
+        self.patch("starburst_node.system.process.run", return_value=sockets)
+        clock = self.patch("starburst_node.watch.abandoned.time").monotonic
+        trino = Trino(CLUSTER.engine, "", "127.0.0.1", self.serve(answers), "")
+        for balancers, expected in [("", [0, 0, 1, 0]), ("10.0.9.0/24", [0, 0, 0, 0])]:
+            abandoned, found = AbandonedQueries(replace(COORDINATOR, load_balancers=balancers), trino), []
+            for now, running in [(100, 5), (129, 5), (135, 5), (136, 4)]:
+                clock.return_value = answers["/v1/query/polls"]["queryStats"]["lastHeartbeat"] = now
+                found.append(abandoned.among(Counts(9, running)))
+            self.assertEqual(found, expected)
 
     def test_shutdown_retry_or_new_query_resets_the_idle_time(self) -> None:
         self.patch("starburst_node.system.machine.runs")

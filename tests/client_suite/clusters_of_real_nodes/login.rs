@@ -10,6 +10,7 @@ pub mod login_server;
 mod neighbours;
 pub mod records;
 pub mod secured;
+mod silences;
 mod teams;
 mod tokens;
 

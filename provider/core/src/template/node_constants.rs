@@ -45,6 +45,8 @@ pub const RANDOM_USER_PREFIX: &str = string("RANDOM_USER_PREFIX");
 pub const MAINTENANCE_USER: &str = string("MAINTENANCE_USER");
 /// The longest time between two reports on the maintained tables.
 pub const MAINTENANCE_REPORT_SECONDS: u64 = integer("MAINTENANCE_REPORT_SECONDS") as u64;
+/// Trino's user for the requests of one node to another.
+pub const INTERNAL_USER: &str = string("INTERNAL_USER");
 /// The user of the stack's Superset.
 pub const SUPERSET_USER: &str = string("SUPERSET_USER");
 /// The Thrift port of a Hive metastore.

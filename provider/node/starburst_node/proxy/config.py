@@ -32,6 +32,9 @@ MAX_COORDINATORS = 5
 ENGINE = "127.0.0.77"
 STATUS_PATH = "/starburst-proxy"
 RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
+# A table that has an entry while clients ask for this engine's results. A client that downloads spooled segments
+# sends a heartbeat every 30 seconds.
+READERS, READER_SECONDS = "readers", 45
 HOLD_SECONDS = 300
 STOP_SECONDS = 10
 MAX_CONNECTIONS = 8000
@@ -117,9 +120,12 @@ def render(
         "timeout client 10m",
         "timeout server 10m",
         "timeout http-request 1m",
-        "timeout http-keep-alive 3m",
+        # A client may pause for five minutes. A Network Load Balancer forgets a connection after 350 seconds.
+        "timeout http-keep-alive 330s",
         "backend sources",
         f"stick-table type ip size {2 * MAX_CONNECTIONS} expire 1m store conn_cur",
+        f"backend {READERS}",
+        f"stick-table type integer size 1 expire {READER_SECONDS}s",
         "frontend hold",
         "mode tcp",
         f"bind {SOCKETS}/hold mode 600",
@@ -213,6 +219,7 @@ def _routing(scheme: str, best_scheme: str) -> list[str]:
         f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
         f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
         "acl is_forwarded var(txn.target) -m beg to-",
+        f"http-request track-sc1 int(1) table {READERS} if {{ path_reg '{RESULT}' }} !is_forwarded",
         f"use_backend %[var(txn.target)]-{scheme} if is_forwarded is_of_client",
         f"use_backend %[var(txn.target)]-{scheme}-spooled if is_forwarded {{ path_beg /v1/spooled/ }}",
         f"use_backend new-{scheme} if is_new",

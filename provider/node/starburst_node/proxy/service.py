@@ -115,6 +115,10 @@ def route_new_queries(target: str) -> None:
     files.update(ROUTES, properties.lines(entry.partition(" ")[2] for entry in entries), reader="")
 
 
+def has_readers() -> bool:
+    return "key=" in _command(f"show table {config.READERS}")
+
+
 def default_route() -> str:
     return dict(line.split() for line in files.read(ROUTES).splitlines()).get(config.DEFAULT, "")
 

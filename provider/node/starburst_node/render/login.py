@@ -9,7 +9,7 @@ import re
 from collections.abc import Mapping
 from functools import lru_cache
 
-from starburst_node.constants import MAINTENANCE_USER, NODE_USER, SUPERSET_USER
+from starburst_node.constants import INTERNAL_USER, MAINTENANCE_USER, NODE_USER, SUPERSET_USER
 from starburst_node.errors import NodeError
 from starburst_node.facts import Provider
 from starburst_node.paths import OWN_ETC, TRINO_ETC
@@ -151,7 +151,8 @@ def oauth(
         "principal-field": settings.oidc_principal,
         "scopes": scopes,
     }
-    mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, MAINTENANCE_USER, SUPERSET_USER])
+    reserved = (NODE_USER, MAINTENANCE_USER, SUPERSET_USER, INTERNAL_USER)
+    mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), reserved)
     return {
         **chosen,
         **{name: properties.escape(text) for name, text in of_inputs.items()},

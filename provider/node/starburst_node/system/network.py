@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -163,6 +165,12 @@ def has_unsent_data(first_port: int, last_port: int) -> bool:
     """A closed connection has one byte left until its end is acknowledged."""
     shown = process.run("ss", "-Htn", f"sport >= :{first_port} and sport <= :{last_port}")
     return any(int(line.split()[2]) > 1 for line in shown.splitlines())
+
+
+def peers(ports: Iterable[int]) -> set[str]:
+    """Returns the addresses with a connection to one of these local ports."""
+    shown = process.run("ss", "-Htn", "state", "established", " or ".join(f"sport = :{port}" for port in ports))
+    return set(re.findall(r"([0-9.]+)\]?:[0-9]+ *$", shown, re.MULTILINE))
 
 
 def refuse(port: int) -> None:

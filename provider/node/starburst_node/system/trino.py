@@ -31,6 +31,7 @@ from starburst_node.system import files, waiting, web
 
 LOCAL = "127.0.0.1"
 ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
+READS = ("SELECT", "DESCRIBE", "EXPLAIN")
 OPEN_STATES = ("QUEUED", "WAITING_FOR_RESOURCES", "DISPATCHING", "PLANNING", "STARTING", "RUNNING", "FINISHING")
 COUNTER = "trino_execution_name_QueryManager_{}Queries"
 WAITING_TASKS = (
@@ -141,12 +142,21 @@ class Trino:
         return Backlog(sum(query["state"] == "QUEUED" for query in self._list(coordinator, "query?state=QUEUED")))
 
     def oldest_query(self, coordinator: str) -> float | None:
-        """Returns the age of the oldest running query: 0 without one, and None if the list may hide one."""
+        """Returns the age of the oldest query that can start tasks: 0 without one, None if the list may hide one."""
         before = self._counters(coordinator) if self.engine.hides_queries else None
         queries = _running(self._list(coordinator, "query"))
         at_most = before.running + self._counters(coordinator).submitted - before.submitted if before else 0
-        ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
-        return max(ages, default=0) if len(ages) >= at_most else None
+        ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries if query["state"] != "FINISHING"]
+        return max(ages, default=0) if len(queries) >= at_most else None
+
+    def readers(self) -> dict[str, str]:
+        """Returns the client's address of each unfinished query on this coordinator that changes nothing."""
+        queries = [query for query in _running(self._list(self.address, "query")) if query.get("queryType") in READS]
+        return {query["queryId"]: query["session"].get("remoteUserAddress", "") for query in queries}
+
+    def last_heartbeat(self, query: str) -> str:
+        """Returns when a query's client last asked for it."""
+        return str(self._list(self.address, f"query/{query}?pruned=true")["queryStats"]["lastHeartbeat"])
 
     def open_queries(self, user: str) -> list[Any]:
         """Returns the unfinished queries that this user may see."""

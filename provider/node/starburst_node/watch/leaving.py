@@ -19,6 +19,7 @@ from starburst_node.settings import CoordinatorSettings, TrinoSettings
 from starburst_node.system import alluxio, files, machine, network, waiting, web
 from starburst_node.system.log import log
 from starburst_node.system.trino import NO_ANSWER, Counts, Trino
+from starburst_node.watch.abandoned import AbandonedQueries
 from starburst_node.watch.duty import Duty
 from starburst_node.watch.successor import Successor
 
@@ -104,6 +105,7 @@ class Coordinator:
         self._status_folder = status_folder
         self._left = threading.Event()
         self.successor = Successor(cluster, trino)
+        self._abandoned = AbandonedQueries(settings, trino)
         self._bypasses_proxy = settings.has_https and not proxy.serves_https()
         self._denies_queries = False
         self.has_moved_address = False
@@ -127,12 +129,16 @@ class Coordinator:
     def observe(self) -> Observation:
         with contextlib.suppress(*NO_ANSWER):
             counts, now = self._trino.counts(), time.monotonic()
-            counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
+            running = counts.running - self._abandoned.among(counts) + self.successor.queries_elsewhere
+            counts = replace(counts, running=running)
             if self.successor.is_pending:
                 self._refused_at = now
             if (counts != self._counts or self.successor.is_pending) and not self._denies_queries:
                 wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
                 self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
+            # A spooled query ends before its download, after which the client still asks this engine for a last page.
+            if self._settings.spooling and not counts.running and proxy.has_readers():
+                self._used_at = max(self._used_at, now)
             if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
                 self._denies_queries, self._used_at = True, now + node_rules.DELAY
                 with tolerated("new queries over HTTPS cannot be refused"):

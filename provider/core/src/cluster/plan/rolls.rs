@@ -2,7 +2,7 @@
 //! use [`batches_of`], and [`RollSchedule`] predicts the resulting schedule.
 
 use starburst_schema::codes::input::LONG_COORDINATOR_DRAIN;
-use starburst_schema::fields::{access, ec2, hive_metastore as hive, stack, superset};
+use starburst_schema::fields::{ec2, hive_metastore as hive, stack, superset};
 use starburst_schema::{Effect, FIELDS, NODE_GROUPS, Role};
 
 use super::rolling_update::{Group, RollSchedule};
@@ -105,7 +105,7 @@ fn schedule(
     let schedule = RollSchedule::of(Group { obsolete: current.min(size), desired: size, max, in_service, batch });
     let boots = schedule.boots + u32::from(size > current);
     // In a restart, the old workers cannot ask the new coordinator for its queries.
-    let drain = if restarts { GRACE_PERIODS } else { typical_drain(role, template, inputs) };
+    let drain = if restarts { GRACE_PERIODS } else { typical_drain(role, template) };
     (schedule, boot_time(inputs) * boots + termination_time(role, inputs, drain) * schedule.rounds)
 }
 
@@ -116,12 +116,11 @@ pub fn boot_time(inputs: &Inputs) -> Estimate {
 }
 
 /// Returns how long an old node drains with short queries.
-fn typical_drain(role: Role, template: &TemplateChange, inputs: &Inputs) -> Millis {
+fn typical_drain(role: Role, template: &TemplateChange) -> Millis {
     let version = template.versions().map_or(template.next_version(), |(before, _)| before);
-    let hides_queries = inputs.is_written(&access::GRANTS) || inputs.is_written(&access::RULES);
     match role {
         Role::Coordinator if Feature::Proxy.is_in(version) => COORDINATOR_DRAIN,
-        Role::Worker if Feature::ShortDrain.is_in(version) && !hides_queries => WORKER_DRAIN,
+        Role::Worker if Feature::ShortDrain.is_in(version) => WORKER_DRAIN,
         _ => GRACE_PERIODS,
     }
 }
@@ -150,7 +149,7 @@ pub fn estimate(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Estimate {
     } else if !plan.restart.is_empty() {
         of_restart(Role::Coordinator, prior, inputs, plan) + of_restart(Role::Worker, prior, inputs, plan)
     } else if size < current {
-        termination_time(Role::Worker, inputs, typical_drain(Role::Worker, &plan.template, inputs))
+        termination_time(Role::Worker, inputs, typical_drain(Role::Worker, &plan.template))
     } else if size > current && !plan.replaces_workers() {
         // A rolling update's estimate already includes added nodes.
         boot_time(inputs)

@@ -10,7 +10,7 @@ use crate::cluster::inputs::access::{
 };
 use crate::failure::Message;
 use crate::path::Path;
-use crate::template::{MAINTENANCE_USER, NODE_USER, SUPERSET_USER};
+use crate::template::{INTERNAL_USER, MAINTENANCE_USER, NODE_USER, SUPERSET_USER};
 
 pub static RULES: &[Rule] = &[certificate, name, oidc, ldap, login, conflicts, reserved_users];
 
@@ -118,6 +118,7 @@ fn reserved_users(view: &View<'_>, found: &mut Violations) {
     for user in password_users(view).into_keys() {
         let owner = match user {
             NODE_USER | MAINTENANCE_USER => "the coordinators log in",
+            INTERNAL_USER => "the nodes call each other",
             SUPERSET_USER if view.is_on(&superset::ENABLED) => "the cluster's Superset logs in",
             _ => continue,
         };
