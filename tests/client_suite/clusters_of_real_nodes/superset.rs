@@ -47,6 +47,7 @@ fn an_analyst_builds_a_dashboard() -> Result<()> {
         ensure!(key.trim() == "600 superset", "others may read the key of Superset: {key}");
         ports::match_the_manual(&cluster, Setup::default())?;
         required_step("dashboard", || analyst::builds_a_dashboard(&cluster));
+        step("typed-sql", || analyst::sql_keeps_its_meaning(&cluster));
         step("no-workers", || analyst::charts_wait_for_workers(&cluster, &node));
         step("busy", || analyst::busy_is_not_hung(&cluster, &node));
         step("older-connections", || analyst::older_connections(&cluster, &node));

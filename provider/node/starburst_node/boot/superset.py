@@ -143,7 +143,7 @@ def _prepare(node: Node, settings: SupersetSettings) -> None:
     files.give(USER, DATA)
     if not _read(DATA / "key"):
         files.write_as(USER, DATA / "key", token_urlsafe(42))
-    shared = files.read(Path(__file__).with_name("superset_config.py"))
+    shared = "".join(files.read(Path(__file__).with_name(name)) for name in ("superset_config.py", "superset_sql.py"))
     files.write(SUPERSET / "config.py", shared + superset.config(settings))
     run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
     run(SUPERSET / "bin/superset", "db", "upgrade")

@@ -23,8 +23,8 @@ with create_app().app_context():
         role = security_manager.find_role("Admin")
         security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
     database = db.session.query(Database).filter_by(database_name="Presto").first()
-    # Keep a connection that a user edited.
-    if not database or database.sqlalchemy_uri == former_connection:
+    # Keep a connection that a user edited. The first two template versions kept none, and recorded no URI.
+    if not database or former_connection in ("", database.sqlalchemy_uri):
         database = database or Database(database_name="Presto")
         database.set_sqlalchemy_uri(connection)
         database.password = trino_password or None

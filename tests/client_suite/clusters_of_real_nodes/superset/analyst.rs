@@ -49,6 +49,19 @@ pub fn builds_a_dashboard(cluster: &Cluster) -> Result<()> {
     Ok(())
 }
 
+/// SQLGlot would write each of these with another result.
+pub fn sql_keeps_its_meaning(cluster: &Cluster) -> Result<()> {
+    let superset = Superset::log_in(cluster)?;
+    let columns =
+        "CAST(100 * DECIMAL '0.19' AS integer) AS a, 10 * mod(7, 4) AS b, CHAR 'abc' AS c, floor(log10(1000)) AS d";
+    let sql = format!("SELECT {columns} FROM tpch.tiny.nation FETCH FIRST 1 ROWS ONLY");
+    let answer = superset.call("sqllab/execute/", Some(json!({ "database_id": 1, "sql": sql, "queryLimit": 1000 })))?;
+    assert_eq!(answer["data"], json!([{ "a": 19, "b": 30, "c": "abc", "d": 3.0 }]));
+    let unlimited = json!({ "database_id": 1, "sql": "SELECT name FROM tpch.tiny.nation", "queryLimit": 10 });
+    assert_eq!(superset.call("sqllab/execute/", Some(unlimited))?["data"].as_array().map(Vec::len), Some(10));
+    Ok(())
+}
+
 /// Asks Trino's API, because SQL would wait too.
 fn waiting_queries(cluster: &Cluster) -> Result<usize> {
     let url = format!("{}/v1/query?state=WAITING_FOR_RESOURCES", cluster.coordinator()?);
