@@ -84,6 +84,19 @@ async fn an_unused_snapshot_does_not_allow_sharing() -> Result<()> {
 }
 
 #[tokio::test]
+async fn a_restored_cluster_deletes_no_files_beside_its_source() -> Result<()> {
+    let standalone = with(named_cluster(), "/hiveMetastore/type", json!("standalone"));
+    let standalone = with(standalone, "/catalogs", json!({ "lake": { "iceberg": {} } }));
+    let expiring = json!([{ "tables": "lake.*.*", "expireSnapshotsAfterDays": 14 }]);
+    let deleting = with(standalone.clone(), "/presto/maintenance", expiring);
+    for (other, own) in [(&deleting, &standalone), (&standalone, &deleting)] {
+        let restored = with(own.clone(), "/hiveMetastore/snapshotId", json!("snap-0123456789abcdef0"));
+        says(&beside(other).await?.previewed(&restored).await?, &["maintenance would delete files"])?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
 async fn a_renamed_standalone_metastore_is_deleted_first() -> Result<()> {
     let program = with(named_cluster(), "/hiveMetastore/type", json!("standalone"));
     let mut both = Both::instant().await?;

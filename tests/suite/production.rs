@@ -99,12 +99,17 @@ fn maintaining(entries: Json) -> Program {
 #[test]
 fn maintenance_replaces_no_node_and_announces_deletions() -> Result<()> {
     let expiring = |days: u32| maintaining(json!([{ "tables": "lake.*.*", "expireSnapshotsAfterDays": days }]));
+    let sparing =
+        |tables| maintaining(json!([{ "tables": tables }, { "tables": "lake.*.*", "expireSnapshotsAfterDays": 7 }]));
     on_both(|client| {
         client.apply(&maintaining(Json::Null))?.success()?;
         for (program, deletes) in [
             (maintaining(json!([{ "tables": "lake.*.*" }])), false),
             (expiring(14), true),
             (expiring(30), false),
+            (expiring(7), true),
+            (sparing("lake.audit.*"), false),
+            (sparing("lake.audit.log"), true),
             (expiring(7), true),
             (maintaining(Json::Null), false),
         ] {

@@ -47,6 +47,8 @@ class Rounds(OnNode):
             "system.metadata.catalogs": [["lake"]],
             "SHOW SCHEMAS": [["sales"], ["system"]],
             "iceberg_tables": [["orders"]],
+            "$history": [[100.0]],
+            "content = 2": [],
             "$snapshots": [[9, 100.0, None]],
             "SHOW COLUMNS": [["content"]],
             "$files": [[0, ["a"], 1]],
@@ -84,6 +86,26 @@ class Rounds(OnNode):
     def test_files_are_deleted_once_a_day(self):
         self.assertEqual(self.statements(CLEANING), ["optimize", "expire_snapshots", "remove_orphan_files"])
         self.assertEqual(self.statements(CLEANING), [])
+
+    def test_a_snapshot_that_was_current_within_the_days_stays(self):
+        for age, seconds in [(None, 7 * 86400), (100.0, 7 * 86400), (30 * 86400.0, 30 * 86400 + 180)]:
+            self.answers["$history"] = [[age]]
+            self.assertIn(f"'{seconds}s'", tables.expiry(self.read, ORDERS, 7))
+
+    def test_a_table_keeps_what_the_entry_of_its_other_name_keeps(self):
+        self.answers["system.metadata.catalogs"] = [["lake"], ["etl"]]
+        listed = entries.parse('[{"tables": "lake.sales.*"}, {"tables": "*.*.*", "expireSnapshotsAfterDays": 7}]')
+        session = mock.Mock(read=self.read, change=self.change)
+        Round(session, listed, self.states, lambda _: False, has_folder_guard=True).run()
+        self.assertEqual([call for call in self.change.call_args_list if "optimize" not in call.args[2]], [])
+        self.assertEqual([state.cleaning_problem for state in self.states.values()], ["", ""])
+
+    def test_equality_deletes_that_may_be_misread_are_not_compacted(self):
+        self.answers["content = 2"] = [[1]]
+        for kind, expected in [("bigint", ["optimize"]), ("row(id bigint)", [])]:
+            self.answers["SHOW COLUMNS"], self.states = [["key", kind]], {}
+            self.assertEqual(self.statements(), expected)
+        self.assertIn("equality deletes", self.states[ORDERS].problem)
 
     def test_no_file_is_deleted_that_another_table_may_have(self):
         usual = self.answers

@@ -23,6 +23,23 @@ impl Name {
         between.and_then(|rest| middle.split('*').try_fold(rest, |rest, part| Some(rest.split_once(part)?.1))).is_some()
     }
 
+    /// Returns whether some name matches both.
+    #[must_use]
+    pub fn overlaps(&self, other: &Self) -> bool {
+        fn ends(name: &Name) -> Option<(&str, &str)> {
+            let Name::Pattern(pattern) = name else { return None };
+            Some((pattern.split_once('*')?.0, pattern.rsplit_once('*')?.1))
+        }
+        match (ends(self), ends(other)) {
+            (Some((start, end)), Some((other_start, other_end))) => {
+                (start.starts_with(other_start) || other_start.starts_with(start))
+                    && (end.ends_with(other_end) || other_end.ends_with(end))
+            }
+            (Some(_), None) => self.covers(other.text()),
+            (None, _) => other.covers(self.text()),
+        }
+    }
+
     /// Returns it without quotes.
     #[must_use]
     pub fn text(&self) -> &str {
@@ -61,6 +78,14 @@ fn name(text: &str) -> Option<(Name, &str)> {
 #[cfg(test)]
 mod tests {
     use super::parse_tables;
+
+    #[test]
+    fn two_patterns_overlap_if_one_name_matches_both() {
+        for (names, overlap) in [("a*.*b.c", true), ("a*.b*.c", false), ("a*.ab.c", true), ("\"a*\".ab.c", false)] {
+            let [one, other, _] = parse_tables(names).expect("three names");
+            assert_eq!((one.overlaps(&other), other.overlaps(&one)), (overlap, overlap), "{names}");
+        }
+    }
 
     #[test]
     fn quotes_keep_dots_stars_and_quotes_as_text() {

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import time
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
@@ -35,6 +36,12 @@ class Entry:
         start, _, end = self.schedule.partition("-")
         now = time.strftime("%H:%M", time.gmtime(time.time()))
         return start <= now < end if start < end else not end <= now < start
+
+
+def most_careful(entries: Iterable[Entry]) -> Entry:
+    """Catalogs that share a metastore list a table under several names. It keeps what any of their entries keeps."""
+    days = zip(*((entry.expire_days, entry.orphan_days) for entry in entries))
+    return Entry([], "", *(max(each) if all(each) else 0 for each in days))
 
 
 def parse(listed: str) -> list[Entry]:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 from functools import partial
 
 from starburst_node.errors import NodeError
 from starburst_node.maintenance import tables
-from starburst_node.maintenance.entries import Entry
+from starburst_node.maintenance.entries import Entry, most_careful
 from starburst_node.maintenance.session import GiveWayError, Session
 from starburst_node.maintenance.tables import History, Table
 from starburst_node.own_queries import QueryError
@@ -49,12 +49,14 @@ class Round:
         is_managed_by_aws: Callable[[str], bool],
         *,
         has_folder_guard: bool,
+        reads_nested_deletes: bool = False,
     ) -> None:
         self._session = session
         self._entries = entries
         self._states = states
         self._is_managed_by_aws = is_managed_by_aws
         self._has_folder_guard = has_folder_guard
+        self._reads_nested_deletes = reads_nested_deletes
         self._folders: dict[Table, str] | NodeError | None = None
 
     def run(self) -> None:
@@ -93,7 +95,7 @@ class Round:
             if not (entry.expire_days or entry.orphan_days):
                 state.cleaning_problem = ""
             elif time.time() >= state.clean_at:
-                self._clean(table, entry, state, change)
+                self._clean(table, state, change)
         except GiveWayError as reason:
             state.waits = str(reason)
         state.checked = time.time()
@@ -122,6 +124,8 @@ class Round:
                 raise GiveWayError("other tables have their turn")
             if time.monotonic() >= ends_at:
                 break
+            if not self._reads_nested_deletes:
+                tables.check_deletes_are_read(self._session.read, table)
             try:
                 change(statement)
             except QueryError as error:
@@ -137,18 +141,20 @@ class Round:
         if errors:
             raise errors[0]
 
-    def _clean(self, table: Table, entry: Entry, state: State, change: Callable[[str], None]) -> None:
+    def _clean(self, table: Table, state: State, change: Callable[[str], None]) -> None:
         try:
             folders = self._all_folders()
             tables.check_owns_its_files(self._session.read, table, folders)
+            aliases = [one for one, folder in folders.items() if folder == folders[table]]
+            entry = most_careful(filter(None, (self._entry(*astuple(one)) for one in aliases)))
             if entry.expire_days:
-                change(tables.deletion(table, "expire_snapshots", entry.expire_days))
+                change(tables.expiry(self._session.read, table, entry.expire_days))
             if entry.orphan_days and not self._has_folder_guard:
                 raise NodeError("orphans are not removed without the guard table-folders")
             if entry.orphan_days and not tables.UNIQUE_FOLDER.search(folders[table]):
                 raise NodeError("orphans are not removed, because another table could have the same folder")
             if entry.orphan_days:
-                change(tables.deletion(table, "remove_orphan_files", entry.orphan_days))
+                change(tables.orphan_removal(table, entry.orphan_days))
             state.cleaning_problem, state.clean_at = "", time.time() + tables.DAY_SECONDS
         except NodeError as error:
             state.cleaning_problem, state.clean_at = str(error), time.time() + tables.DAY_SECONDS / 24

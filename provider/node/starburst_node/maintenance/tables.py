@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
@@ -122,8 +123,35 @@ def _batches(partitions: list[Any]) -> Iterator[list[str]]:
             yield batch
 
 
-def deletion(table: Table, procedure: str, days: int) -> str:
-    return f"ALTER TABLE {table.sql()} EXECUTE {procedure}(retention_threshold => '{days * DAY_SECONDS}s')"
+def check_deletes_are_read(query: Query, table: Table) -> None:
+    """Compaction would write wrong rows for good (trinodb/trino#31376)."""
+    if query(f"SELECT 1 FROM {table.sql('$files')} WHERE content = 2 LIMIT 1") and any(
+        row[1].startswith("row(") for row in query(f"SHOW COLUMNS FROM {table.sql()}")
+    ):
+        raise NodeError("this release can misread the equality deletes of a table with a column of the type row")
+
+
+def expiry(query: Query, table: Table, days: int) -> str:
+    """Keeps each snapshot that was current within these days.
+
+    Iceberg goes by the time of its commit, so it would delete the state that a quiet table had until a minute ago.
+    """
+    [[age]] = query(
+        "SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM (SELECT snapshot_id, "
+        f"lead(to_unixtime(made_current_at)) OVER (ORDER BY made_current_at) AS ended FROM {table.sql('$history')}) "
+        f"JOIN {table.sql('$snapshots')} USING (snapshot_id) "
+        f"WHERE ended IS NULL OR ended > to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+    )
+    # The statement can wait a minute before it is sent.
+    return _deletion(table, "expire_snapshots", max(days * DAY_SECONDS, math.ceil((age or 0) + DAY_SECONDS / 480)))
+
+
+def orphan_removal(table: Table, days: int) -> str:
+    return _deletion(table, "remove_orphan_files", days * DAY_SECONDS)
+
+
+def _deletion(table: Table, procedure: str, seconds: int) -> str:
+    return f"ALTER TABLE {table.sql()} EXECUTE {procedure}(retention_threshold => '{seconds}s')"
 
 
 def folder(query: Query, table: Table) -> str:

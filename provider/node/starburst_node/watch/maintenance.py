@@ -73,7 +73,10 @@ class Maintenance:
         if any(entry.is_open() for entry in listed):
             session = Session(self._queries, self._obstacle, self._lacks_workers)
             has_guard = self._settings.has_guard("table-folders")
-            Round(session, listed, self._states, _is_s3_tables, has_folder_guard=has_guard).run()
+            nested = self._queries.trino.engine.supports("nested-equality-deletes")
+            Round(
+                session, listed, self._states, _is_s3_tables, has_folder_guard=has_guard, reads_nested_deletes=nested
+            ).run()
 
     def _obstacle(self) -> str:
         is_current = self._is_active() and self._listed == self._listed_in_round

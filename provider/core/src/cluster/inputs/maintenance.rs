@@ -20,6 +20,20 @@ pub struct Entry<'a> {
     pub orphan_days: Option<i64>,
 }
 
+impl Entry<'_> {
+    /// Returns whether a table can match both.
+    #[must_use]
+    pub fn overlaps(&self, other: &Self) -> bool {
+        self.names.iter().zip(&other.names).all(|(one, other)| one.overlaps(other))
+    }
+}
+
+/// Returns whether an entry deletes snapshots or files.
+#[must_use]
+pub fn deletes(inputs: &Inputs) -> bool {
+    entries(inputs).any(|entry| entry.expire_days.or(entry.orphan_days).is_some())
+}
+
 /// Returns the entries in their order.
 pub fn entries(inputs: &Inputs) -> impl Iterator<Item = Entry<'_>> {
     inputs.written(&MAINTENANCE).as_list().into_iter().flatten().enumerate().filter_map(|(at, entry)| {

@@ -3,25 +3,38 @@
 use starburst_schema::fields::maintenance::MAINTENANCE;
 
 use crate::cluster::api::Prior;
+use crate::cluster::inputs::catalogs;
 use crate::cluster::inputs::effective::Inputs;
-use crate::cluster::inputs::maintenance::entries;
+use crate::cluster::inputs::maintenance::{Entry, entries};
 use crate::failure::Message;
 
-/// Returns a note for each entry that deletes snapshots or files which the cluster has kept so far.
+type Days = fn(&Entry<'_>) -> Option<i64>;
+
+const DELETIONS: [(Days, &str); 2] = [
+    (|entry| entry.expire_days, "snapshots, which ends time travel to them,"),
+    (|entry| entry.orphan_days, "files that no snapshot uses"),
+];
+
+/// Returns a note for each entry that deletes snapshots or files which the cluster has kept so far. That includes those
+/// of tables which came under another entry, and of a new catalog.
 #[must_use]
 pub fn deletions(prior: &Prior, inputs: &Inputs) -> Vec<Message> {
+    let (old, new) = (Vec::from_iter(entries(&prior.inputs)), Vec::from_iter(entries(inputs)));
+    let (had, mut added) = (catalogs::with_metastore(&prior.inputs), catalogs::with_metastore(inputs));
+    added.retain(|name, storage| storage.connector == "iceberg" && had.get(name) != Some(storage));
     let mut notes = Vec::new();
-    for entry in entries(inputs) {
-        let before = entries(&prior.inputs).find(|before| before.tables == entry.tables);
-        for (days, old, what) in [
-            (
-                entry.expire_days,
-                before.as_ref().and_then(|one| one.expire_days),
-                "snapshots, which ends time travel to them,",
-            ),
-            (entry.orphan_days, before.as_ref().and_then(|one| one.orphan_days), "files that no snapshot uses"),
-        ] {
-            if let Some(days) = days.filter(|days| old.is_none_or(|old| *days < old)) {
+    for (at, entry) in new.iter().enumerate() {
+        let place = old.iter().position(|before| before.tables == entry.tables);
+        let has_new_catalog = added.keys().any(|name| entry.names[0].covers(name));
+        let no_longer_first = |before: &&Entry<'_>| {
+            before.overlaps(entry)
+                && (before.tables == entry.tables || new[..at].iter().all(|one| one.tables != before.tables))
+        };
+        for (days_of, what) in DELETIONS {
+            let Some(days) = days_of(entry) else { continue };
+            let kept_more = |before: &Entry<'_>| days_of(before).is_none_or(|old| days < old);
+            if has_new_catalog || place.is_none_or(|place| old[..=place].iter().filter(no_longer_first).any(kept_more))
+            {
                 let text = format!(" deletes {what} after {days} days: see ");
                 notes.push(Message::of(&MAINTENANCE).text(text).path(&entry.path));
             }

@@ -2,12 +2,14 @@
 
 use starburst_schema::codes::input::{NOT_CHECKED, USED_BY_OTHER_CLUSTER};
 use starburst_schema::fields::alluxio::S3_ROOT_MOUNT;
+use starburst_schema::fields::maintenance::MAINTENANCE;
 use starburst_schema::fields::presto::{DNS_HOSTED_ZONE_ID, DNS_NAME};
 use starburst_schema::fields::stack::PREVENT_REPLACEMENT;
 
 use crate::cluster::api::{Context, Replaces, Requester};
 use crate::cluster::inputs::data_volumes::METASTORE;
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::inputs::maintenance::deletes;
 use crate::cluster::inputs::parameters::inputs_of;
 use crate::cluster::inputs::root_mount;
 use crate::cluster::observe::read::all_clusters;
@@ -42,7 +44,8 @@ pub async fn rules(context: Context<'_>, case: &Case<'_>, found: &mut Violations
         record_of(case.inputs).filter(|_| case.plan.touches(&DNS_NAME) || case.plan.touches(&DNS_HOSTED_ZONE_ID));
     let sets_mount =
         case.inputs.text(&S3_ROOT_MOUNT).is_some() && (case.plan.touches(&S3_ROOT_MOUNT) || gets_metastore(case));
-    if record.is_none() && !sets_mount {
+    let starts_deleting = case.plan.touches(&MAINTENANCE) && deletes(case.inputs);
+    if record.is_none() && !sets_mount && !starts_deleting {
         return;
     }
     let stacks = match all_clusters(ports).await {
@@ -67,6 +70,16 @@ pub async fn rules(context: Context<'_>, case: &Case<'_>, found: &mut Violations
             let message = Message::new(format!("this DNS record belongs to the cluster {}", other.name));
             let instead = Message::new("use another name, or first apply that cluster without its hosted zone");
             found.error(&USED_BY_OTHER_CLUSTER, &DNS_NAME, message, instead);
+        }
+        let either_deletes = starts_deleting || sets_mount && (deletes(case.inputs) || deletes(&other.inputs));
+        if either_deletes && !is_replaced && root_mount::is_contested(case.inputs, &other.inputs) {
+            let message = format!(
+                "the cluster {} has the same root mount and another metastore, so maintenance would delete files that \
+                 the other's tables use",
+                other.name
+            );
+            let instead = "while both exist, remove `expireSnapshotsAfterDays` and `removeOrphansAfterDays` from both";
+            found.error(&USED_BY_OTHER_CLUSTER, &MAINTENANCE, Message::new(message), Message::new(instead));
         }
         if !sets_mount || !root_mount::overlaps(case.inputs, &other.inputs) {
             continue;
