@@ -349,7 +349,7 @@ class AccessFiles:
             if refusal := rules_check.refusal(self._engine, text, self._node.home):
                 self._refused_rules = (digest, refusal)
             else:
-                self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
+                self.good.rules, self.good.rules_sha256 = _text(grants.covering_copies(json.loads(text))), digest
         if digest != self.good.rules_sha256:
             raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
         self.good.rules_source = source

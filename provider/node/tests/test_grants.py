@@ -35,6 +35,27 @@ class WithoutGroups(TestCase):
         self.assertEqual(grants.needing_groups(sections), sections)
 
 
+class OtherNames(TestCase):
+    def test_a_mask_also_covers_metadata_and_the_copies_of_dbt(self):
+        masked = {"table": "^customers$", "privileges": ["SELECT"], "columns": [{"name": "ssn", "mask": "''"}]}
+        rules = grants.covering_copies({"tables": [masked, {"privileges": ["SELECT"]}]})["tables"]
+        for table, privileges, is_masked in [
+            ("customers", ["SELECT"], True),
+            ("customers__dbt_tmp", ["SELECT"], True),
+            ("customers$files", [], False),
+            ("customers__dbt_backup$partitions", [], False),
+            ("customers_2020", ["SELECT"], False),
+            ("orders$files", ["SELECT"], False),
+        ]:
+            rule = next(rule for rule in rules if re.fullmatch(rule.get("table", ".*"), table))
+            self.assertEqual((rule["privileges"], "columns" in rule), (privileges, is_masked), table)
+
+    def test_a_wildcard_matches_no_metadata_of_other_tables(self):
+        rule = grants.rules([{"user": "ada", "tables": "lake.sales.*files", "allow": "read"}])["tables"][0]
+        names = ("profiles", "profiles$files", "salaries$files")
+        self.assertEqual([bool(re.fullmatch(rule["table"], name)) for name in names], [True, True, False])
+
+
 class Locations(TestCase):
     def test_only_write_grants_have_them(self):
         granted = [

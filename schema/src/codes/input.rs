@@ -200,4 +200,5 @@ pub static CODES: &[&Code] = &[
     &WRONG_ANSWERS,
     &GUARD_DISABLED,
     &UPGRADE_NEEDS_INPUT,
+    &GRANT_REACHES_FURTHER,
 ];

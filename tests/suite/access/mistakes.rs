@@ -3,6 +3,7 @@
 use anyhow::{Result, anyhow, bail};
 use fake_aws::seed;
 use serde_json::{Value as Json, json};
+use starburst_tests::support::deployment::{Program, on_both};
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
@@ -42,6 +43,46 @@ async fn all_errors_are_reported_together() -> Result<()> {
     assert_eq!(places, expected);
     assert_eq!(both.changes(), Vec::<String>::new());
     Ok(())
+}
+
+#[test]
+fn no_grant_reaches_the_data_of_another_catalog() -> Result<()> {
+    let program = Program { inputs: secured(), ..Program::default() }
+        .with("hiveMetastore.type", "glue")
+        .with("catalogs.people.iceberg", json!({}))
+        .with("catalogs.apart.iceberg.metastore", "thrift://apart.corp.example:9083");
+    on_both(|client| {
+        for (of_ada, of_ben, refusal) in [
+            (&["lake.*.*"][..], "hive.hr.*", Some("reaches the views of")),
+            (&["lake.hr.reviews"], "people.hr.*", Some("reaches the tables and views of")),
+            (&["lake.sales*.*"], "hive.hr.*", None),
+            (&["lake.hr.*"], "hive.hr.*", None),
+            (&["lake.*.*", "hive.hr.*"], "hive.hr.*", None),
+            (&["lake.*.*"], "*.hr.*", None),
+            (&["lake.*.*"], "apart.hr.*", None),
+        ] {
+            let grant = |user: &str, tables: &str| json!({ "user": user, "tables": tables, "allow": "read" });
+            let grants = of_ada.iter().map(|tables| grant("ada", tables)).chain([grant("ben", of_ben)]);
+            let preview = client.preview(&program.with("presto.accessControl.grants", Vec::from_iter(grants)))?;
+            match refusal {
+                Some(words) => preview.refused("SB1230")?.shows(words)?,
+                None => preview.success()?,
+            };
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_catalog_that_starts_to_verify_with_a_new_ca_is_an_outage() -> Result<()> {
+    let database = json!({ "host": "db.corp.example", "database": "crm", "userName": "trino", "tls": "require" });
+    let before = Program::default().with("catalogs.crm.postgresql", database);
+    let trusting = before.with("network.trustedCertificatesSecretArn", secret("authority"));
+    on_both(|client| {
+        client.apply(&before)?.success()?;
+        client.preview(&trusting)?.success()?.lacks("needs the new CA")?;
+        client.preview(&trusting.with("catalogs.crm.postgresql.tls", "verify"))?.shows("needs the new CA").map(drop)
+    })
 }
 
 /// An empty list would otherwise be treated as unset, which allows everything.

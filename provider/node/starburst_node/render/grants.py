@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from starburst_node.constants import MAINTENANCE_USER, NODE_USER
+from starburst_node.constants import INTERNAL_USER, MAINTENANCE_USER, NODE_USER
 from starburst_node.errors import NodeError
 
 Rules = dict[str, Any]
@@ -63,10 +63,15 @@ def patterns(tables: str) -> list[str]:
     found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
     if not found:
         raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
-    return [
-        literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
-        for part in found.groups()
-    ]
+    catalog, schema, table = found.groups()
+    # Otherwise `*files` would match the metadata table `$files` of every table.
+    return [_pattern(catalog, ANY), _pattern(schema, ANY), _pattern(table, "[^$]*" if table.strip("*") else ANY)]
+
+
+def _pattern(part: str, wildcard: str) -> str:
+    if part[0] == '"':
+        return literal(part[1:-1].replace('""', '"'))
+    return wildcard.join(map(literal, re.split(r"\*+", part)))
 
 
 def check(grants: object) -> None:
@@ -149,6 +154,27 @@ def for_guards(grants: Iterable[Grant], admins: Iterable[Grant]) -> str:
     return "".join("\t".join(row) + "\n" for row in rows)
 
 
+def covering_copies(sections: Rules) -> Rules:
+    """Extends each rule that hides rows or columns to the other names under which a table shows them.
+
+    Metadata tables such as `orders$files` have the values at the bounds of each column. dbt builds a table as
+    `orders__dbt_tmp`, and keeps the old one as `orders__dbt_backup`.
+    """
+
+    def extended(rule: Rules) -> list[Rules]:
+        privileges = [str(one).upper() for one in rule.get("privileges") or ()]
+        if "SELECT" in privileges and not (rule.get("filter") or rule.get("columns")):
+            return [rule]
+        table = "(?:" + re.sub(r"(?<!\\)\$(?=$|[|)])", "", rule.get("table") or ANY) + ")"
+        where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
+        metadata = {**where, "table": rf"{table}(__dbt_.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
+        return [metadata, {**rule, "table": f"{table}(__dbt_.*)?"}]
+
+    if not sections.get("tables"):
+        return sections
+    return sections | {"tables": [one for rule in sections["tables"] for one in extended(rule)]}
+
+
 def needing_groups(sections: Rules) -> Rules:
     """Keeps a user whose groups are unknown from getting past a rule that restricts one of them."""
 
@@ -198,11 +224,11 @@ def denying(sections: Rules, users: Iterable[str]) -> Rules:
 
 
 def _of_node() -> Rules:
-    """Lets the node manage catalogs and warm up a standby, and bars impersonating it."""
-    node = {"user": literal(NODE_USER)}
+    """Lets the nodes manage catalogs, warm up a standby and see what a drain waits for, and bars impersonating them."""
+    node, both = {"user": literal(NODE_USER)}, f"{literal(NODE_USER)}|{literal(INTERNAL_USER)}"
     return {
         "catalogs": {**node, "allow": "owner"},
-        "queries": {**node, "allow": ["execute"]},
+        "queries": {"user": both, "allow": ["execute", "view"]},
         "tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
-        "impersonation": {"new_user": NODE_USER, "allow": False},
+        "impersonation": {"new_user": both, "allow": False},
     }

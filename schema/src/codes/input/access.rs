@@ -89,3 +89,12 @@ pub static LOGIN_PITFALL: Code = Code::new(
      settings let nobody log in, or more people than intended.",
     "Follow the message, or the recipe on the manual's page Identity providers.",
 );
+
+/// A grant reaches another catalog's data.
+pub static GRANT_REACHES_FURTHER: Code = Code::new(
+    1230,
+    "a grant reaches what another catalog gives to others",
+    "Catalogs that share a metastore show the same schemas and views, and those with the same connector also the same \
+     tables. So `lake.*.*` includes the views in `hive.hr.*`, which run with their owner's rights.",
+    "Name the grant's schemas. If the access is intended, give the same user or group a grant on the other catalog.",
+);

@@ -64,7 +64,7 @@ fn project(secured: &Secured) -> Result<Command> {
     let folder = secured.folder.join("dbt");
     let target = json!({
         "type": "trino", "method": "ldap", "user": "dbt", "password": password("dbt"), "host": NAME, "port": 443,
-        "database": "lake", "schema": "marts",
+        "cert": secured.folder.join("authority.pem"), "database": "lake", "schema": "marts",
     });
     fs::create_dir_all(folder.join("models"))?;
     fs::write(folder.join("models/latest.sql"), MODEL)?;
@@ -73,7 +73,7 @@ fn project(secured: &Secured) -> Result<Command> {
     fs::write(folder.join("profiles.yml"), profiles.to_string())?;
     let mut dbt = Command::new(Environment::Dbt.bin()?.join("dbt"));
     dbt.arg("run").current_dir(folder).env("DO_NOT_TRACK", "1");
-    dbt.env("REQUESTS_CA_BUNDLE", secured.folder.join("authority.pem"));
+    dbt.env_remove("REQUESTS_CA_BUNDLE");
     Ok(dbt)
 }
 
