@@ -23,6 +23,7 @@ GLUE = "GlueWrites=read-only-glue"
 HIVE_FOLDERS = ["NestedFolders=table-folders", "ExternalPartitions=table-folders", GLUE]
 FOLDERS = ["TableFolders=table-folders", "NestedFolders=table-folders"]
 TRACING = "io/trino/filesystem/tracing/TracingFileSystemFactory.class"
+PARQUET = "com/facebook/presto/parquet/PrimitiveField.class"
 RULES = (
     "io/trino/sql/ir/optimizer/rule/SimplifyContinuousInValues.class",
     "io/trino/sql/ir/optimizer/rule/RemoveRedundantMatchClauses.class",
@@ -54,7 +55,7 @@ class WithPackage(OnNode):
         files.write(self.root / "s3.json", catalogs.NO_MAPPING)
         (self.root / "lib").mkdir()
         java.add_to_jar(self.root / "lib/io.trino_trino-main-483.jar", dict.fromkeys((*RULES, "Other.class"), "old"))
-        java.add_to_jar(self.root / "shared.jar", {CACHE: "old", TRACING: "old"})
+        java.add_to_jar(self.root / "shared.jar", dict.fromkeys((CACHE, TRACING, PARQUET), "old"))
         is_trino = engine.distribution == "trino"
         for plugin in ("hive", "iceberg", "delta-lake") if is_trino else ("hive-hadoop2", "iceberg"):
             folder = self.root / "plugin" / plugin
@@ -120,9 +121,10 @@ class Placement(WithPackage):
         self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", TRACING), "new")
 
     def test_iceberg_commits_are_conditional_or_refused(self):
+        orphans, nested = "OrphanFiles=table-folders", "NestedFields=nested-fields"
         for engine, handlers, guards in [
-            (engines.create("prestodb", 296), ["GlueCommits"], []),
-            (engines.create("prestodb", 297), [], ["ReadOnlyIceberg=iceberg-commits"]),
+            (engines.create("prestodb", 296), ["GlueCommits"], [orphans, nested]),
+            (engines.create("prestodb", 297), [], [orphans, "ReadOnlyIceberg=iceberg-commits", nested]),
             (engines.create("prestosql", 350), [], ["ReadOnlyIceberg=iceberg-commits"]),
         ]:
             self.boot(engine=engine)

@@ -315,7 +315,7 @@ pub static PACKAGE_SHA256: Field = Field::new("presto.packageSha256", Kind::Text
     .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
 /// The guards that nodes add to the engine, each with what can go wrong without it.
-pub const GUARD_RISKS: [(&str, &str); 13] = [
+pub const GUARD_RISKS: [(&str, &str); 17] = [
     (
         "cache-keys",
         "caches confuse equal paths in different buckets, so a query can read or delete another table's files",
@@ -328,6 +328,10 @@ pub const GUARD_RISKS: [(&str, &str); 13] = [
     ("iceberg-commits", "PrestoDB and PrestoSQL can lose one of two concurrent commits to an Iceberg table"),
     ("transactional-tables", "PrestoDB shows transactional (ACID) Hive tables as empty"),
     ("hive-buckets", "other engines miss rows that PrestoDB inserts into a table with bucketing_version=2"),
+    ("partition-projection", "PrestoDB shows tables with Athena's partition projection as empty"),
+    ("parquet-types", "PrestoDB misreads Parquet's nanoseconds, and decimals of another scale than the column's"),
+    ("nested-fields", "PrestoDB misreads the fields of a row that were renamed in an Iceberg table"),
+    ("text-filters", "PrestoDB lets MySQL and PostgreSQL compare text by their own collation, which loses rows"),
     ("alluxio-reads", "a catalog that sends its requests to Alluxio's S3 interface can read outdated or mixed data"),
     ("block-ids", "Alluxio's master can use a block's ID again, so a file can show another file's data"),
     ("read-only-glue", "statements can change the files of tables in AWS Glue, although the program lists no database"),

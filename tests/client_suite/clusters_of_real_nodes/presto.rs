@@ -40,6 +40,10 @@ fn prestodb_from_its_archive() -> Result<()> {
         let output = cluster.command(UP, &mut |_| {})?.text();
         life(&cluster, Presto::Pinned, || {
             step("catalogs", || catalogs::work(&cluster, &output));
+            step("decimals", || guards::decimals_keep_their_value(&cluster));
+            step("nested-fields", || guards::a_renamed_field_is_not_null(&cluster));
+            step("orphans", || guards::no_orphans_are_removed(&cluster));
+            step("text-filters", || guards::text_is_compared_by_the_engine(&cluster));
             step("mysql-tls", || catalogs::mysql_requires_tls(&cluster, mariadb));
         })
     })
@@ -95,6 +99,7 @@ fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<(
     step("failed-listing", || table::denied_listing_fails(cluster, "AccessDenied"));
     if engine != Presto::Sql {
         step("transactional", || reads::transactional_tables_fail(cluster));
+        step("projection", || guards::a_projected_table_is_not_empty(cluster));
         step("buckets", || guards::only_own_buckets_take_rows(cluster, can_write));
     }
     if can_write {

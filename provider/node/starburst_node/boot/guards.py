@@ -13,7 +13,7 @@ from starburst_node.settings import GRANTS_GUARD, CoordinatorSettings, TrinoSett
 from starburst_node.system.java import HANDLERS
 
 HIVE, ICEBERG, DELTA = ("hive", "hive-hadoop2", "lakehouse"), ("iceberg", "lakehouse"), ("delta-lake", "lakehouse")
-# Subclasses of `Guard.java`, with their plugins. Only coordinators change tables.
+# Subclasses of `Guard.java`, with their plugins. Only coordinators plan queries.
 OF_CONNECTORS = {
     "DeletionVectors": DELTA,
     "ExternalPartitions": HIVE,
@@ -21,10 +21,14 @@ OF_CONNECTORS = {
     "GrantedLocations": HIVE + ICEBERG + DELTA,
     "HiveBuckets": HIVE,
     "HiveColumns": HIVE,
+    "NestedFields": ICEBERG,
     "NestedFolders": HIVE + ICEBERG + DELTA,
+    "OrphanFiles": ICEBERG,
+    "PartitionProjection": HIVE,
     "ReadOnlyIceberg": ICEBERG,
     "RepeatedCommits": ICEBERG,
     "TableFolders": ICEBERG + DELTA,
+    "TextFilters": ("mysql", "postgresql"),
 }
 # Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
 OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
@@ -33,6 +37,7 @@ ACCESS_CONTROL = "AccessRules"
 # Replacements for classes of plugins, on all nodes.
 OF_PLUGINS = {
     "CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"),
+    "PrimitiveField": HIVE + ICEBERG,
     "TracingFileSystemFactory": HIVE + ICEBERG + DELTA,
 }
 # The remaining guards replace classes of the server, and these with `DisabledRule.java`.

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::seed::BUCKET;
-use serde_json::json;
+use serde_json::{Value, json};
 use starburst_tests::real::Cluster;
 
 fn refuses(cluster: &Cluster, sql: &str, words: &str) -> Result<()> {
@@ -34,9 +34,60 @@ pub fn only_own_buckets_take_rows(cluster: &Cluster, can_write: bool) -> Result<
     if can_write {
         cluster.query("INSERT INTO hive.sales.bucketed VALUES (1, 1)")?;
     }
-    let metastore = cluster.nodes("metastore").pop().context("a metastore")?;
-    cluster.world.on(&metastore, "python3", &["-c", include_str!("mark_buckets.py"), "127.0.0.1"])?;
+    set_parameter(cluster, "bucketed", "bucketing_version", "2")?;
     refuses(cluster, "INSERT INTO hive.sales.bucketed VALUES (2, 2)", "bucketing_version=2")
+}
+
+fn set_parameter(cluster: &Cluster, table: &str, key: &str, value: &str) -> Result<()> {
+    let metastore = cluster.nodes("metastore").pop().context("a metastore")?;
+    cluster.world.on(&metastore, "python3", &["-c", include_str!("set_parameter.py"), table, key, value]).map(drop)
+}
+
+pub fn a_projected_table_is_not_empty(cluster: &Cluster) -> Result<()> {
+    cluster.query("CREATE TABLE hive.sales.projected (id BIGINT, day BIGINT) WITH (partitioned_by = ARRAY['day'])")?;
+    set_parameter(cluster, "projected", "projection.enabled", "true")?;
+    refuses(cluster, "SELECT count(*) FROM hive.sales.projected", "partition projection")?;
+    cluster.query("DROP TABLE hive.sales.projected").map(drop)
+}
+
+pub fn decimals_keep_their_value(cluster: &Cluster) -> Result<()> {
+    cluster.query(
+        "CREATE TABLE hive.sales.cents WITH (format = 'PARQUET') AS SELECT CAST(12.34 AS DECIMAL(10, 2)) AS n",
+    )?;
+    let with = format!("format = 'PARQUET', external_location = 's3://{BUCKET}/alluxio/warehouse/sales.db/cents'");
+    cluster.query(&format!("CREATE TABLE hive.sales.wider (n DECIMAL(12, 4)) WITH ({with})"))?;
+    assert_eq!(cluster.query("SELECT n FROM hive.sales.cents")?, [json!(["12.34"])]);
+    refuses(cluster, "SELECT n FROM hive.sales.wider", "would misread the Parquet column")
+}
+
+/// Another engine has renamed the field: an older schema has its ID with another name.
+pub fn a_renamed_field_is_not_null(cluster: &Cluster) -> Result<()> {
+    let with = format!("WITH (location = 's3://{BUCKET}/alluxio/nested')");
+    cluster
+        .query(&format!("CREATE TABLE lake.sales.nested {with} AS SELECT CAST(ROW(1) AS ROW(town BIGINT)) AS home"))?;
+    assert_eq!(cluster.query("SELECT home.town FROM lake.sales.nested")?, [json!([1])]);
+    let store = cluster.world.s3.store();
+    for (key, _) in store.below(BUCKET, "alluxio/nested/metadata/").iter().filter(|(key, _)| key.ends_with(".json")) {
+        let mut metadata: Value = serde_json::from_slice(&store.read(BUCKET, key).context("the file")?)?;
+        let mut older: Value = serde_json::from_str(&metadata["schemas"][0].to_string().replace("town", "city"))?;
+        older["schema-id"] = json!(7);
+        metadata["schemas"].as_array_mut().context("schemas")?.push(older);
+        store.put(BUCKET, key, metadata.to_string().as_bytes())?;
+    }
+    refuses(cluster, "SELECT home.town FROM lake.sales.nested", "renamed or added again")
+}
+
+pub fn no_orphans_are_removed(cluster: &Cluster) -> Result<()> {
+    refuses(cluster, "CALL lake.system.remove_orphan_files('sales', 'nested')", "the other's files")
+}
+
+/// MariaDB's default collation ignores case.
+pub fn text_is_compared_by_the_engine(cluster: &Cluster) -> Result<()> {
+    cluster.query("CREATE TABLE shop.shop.codes AS SELECT * FROM (VALUES 'abc', 'ABC') AS t (code)")?;
+    for (filter, code) in [("<> 'abc'", "ABC"), ("> 'Z'", "abc"), ("= 'abc'", "abc")] {
+        assert_eq!(cluster.query(&format!("SELECT code FROM shop.shop.codes WHERE code {filter}"))?, [json!([code])]);
+    }
+    Ok(())
 }
 
 /// Unlike Trino, these engines delete no files with an Iceberg table.
