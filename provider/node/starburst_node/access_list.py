@@ -33,7 +33,9 @@ class AccessList:
     # Identifies the intended coordinators by folder, script, inline properties, issuer and client. An update changes
     # the list before it replaces them.
     configuration: str = ""
-    client: str = ""
+    # Coordinators of template versions 5 and 6 look for the line `client`. Without it they keep their settings, where
+    # they would otherwise misread newer grants, and deny all tables.
+    oidc_client: str = ""
     # The certificate, secrets and objects that the coordinators' role may read once the same update has reached it.
     permissions: str = ""
 
@@ -51,7 +53,7 @@ class AccessList:
         return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
 
     def has_client_of(self, settings: CoordinatorSettings) -> bool:
-        return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
+        return self.oidc_client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
 
     def is_for(self, settings: CoordinatorSettings) -> bool:
         own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"

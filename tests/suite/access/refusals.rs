@@ -236,6 +236,13 @@ async fn an_edited_list_is_drift_and_the_next_update_restores_it() -> Result<()>
     Ok(())
 }
 
+/// They fail on a list without a line that they know. Otherwise they would misread `*`, and deny all tables.
+#[test]
+fn coordinators_of_versions_5_and_6_refuse_the_list() {
+    let list = &starburst_core::template::tree()["Resources"]["AccessList"]["Properties"]["SecretString"]["Fn::Sub"][0];
+    assert!(list.as_str().is_some_and(|text| !text.lines().any(|line| line.starts_with("client="))), "{list}");
+}
+
 #[tokio::test]
 async fn no_grants_writes_an_explicit_unrestricted_flag() -> Result<()> {
     let mut both = made(&secured()).await?;

@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use starburst_schema::Field;
 use starburst_schema::codes::input::UPGRADE_NEEDS_INPUT;
 use starburst_schema::fields::catalogs::CATALOGS;
-use starburst_schema::fields::{access, alluxio, ec2, hive_metastore, network, presto, stack, superset};
+use starburst_schema::fields::{access, alluxio, ec2, hive_metastore, network, presto, s3, stack, superset};
 
 use super::bugs::may_have;
 use super::features::Feature;
 use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior};
-use crate::cluster::inputs::access::{CERTIFICATES, grants, has_https};
+use crate::cluster::inputs::access::{ANY_USER, CERTIFICATES, CONTROLS, Grant, grants, has_https};
 use crate::cluster::inputs::cache::CacheMode;
 use crate::cluster::inputs::data_volumes::DATA_VOLUMES;
 use crate::cluster::inputs::effective::Inputs;
@@ -40,6 +40,7 @@ pub fn of_upgrade(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
         notes.add(Harm::Outage, [Message::of(&CATALOGS).text(outage)]);
     }
     notes.add(Harm::LostAccess, lost_access(prior, inputs, plan));
+    notes.append(access_meanwhile(inputs, plan, from));
     notes.add(NoteTopic::Upgrade, hive_defaults(plan).chain(refused_statements(inputs, plan)));
     notes.add(NoteTopic::Upgrade, daily_snapshots(inputs, plan));
     notes
@@ -78,7 +79,7 @@ pub fn missing_inputs(prior: &Prior, inputs: &Inputs, plan: &Plan) -> impl Itera
             networks(&superset::EXTERNAL_ACCESS_CIDRS, "Superset"),
         ),
         (plan.template.adds(Feature::FailsClosed) && both(&|one| one.is_written(&access::OIDC_ISSUER)), audiences),
-        (closes && both(&catalogs::nodes_use_glue), glue),
+        (closes && both(&catalogs::has_any_in_glue), glue),
     ];
     let missing = all.into_iter().filter(|(applies, (field, ..))| *applies && !inputs.is_written(field));
     let without_tls = |inputs: &Inputs| {
@@ -91,7 +92,8 @@ pub fn missing_inputs(prior: &Prior, inputs: &Inputs, plan: &Plan) -> impl Itera
         let message =
             Message::new("after the upgrade, the default is `verify`, which fails unless nodes trust the server's CA");
         let instead = Message::new(
-            "set it to `require` to keep today's connection, to `off` if the server has no TLS, or to `verify` with ",
+            "set it to `require` to keep today's connection, or to `off` if the server has no TLS; for `verify` in a \
+             second apply, add the CA to ",
         );
         (path, message, instead.field(&network::TRUSTED_CERTIFICATES_SECRET_ARN))
     });
@@ -111,11 +113,27 @@ pub fn with_cause(plan: &Plan, mut violation: Violation) -> Violation {
     violation
 }
 
+/// The list of access settings changes before the coordinators do. Those of version 4 read it, and later ones refuse it.
+fn access_meanwhile(inputs: &Inputs, plan: &Plan, from: u32) -> Notes {
+    let mut notes = Notes::default();
+    if Feature::FailsClosed.is_in(from) && plan.changes_any(&CONTROLS) {
+        let note = "the old coordinators keep their users, grants and rules until they are replaced";
+        notes.add(NoteTopic::Upgrade, [Message::new(note)]);
+    } else if Feature::LiveAccess.is_in(from) && !Feature::FailsClosed.is_in(from) {
+        let is_new = |grant: Grant<'_>| grant.text("user") == Some(ANY_USER) || grant.text("allow") == Some("share");
+        let note = ": until the coordinators are replaced, grants for `*` or with `share` allow nothing";
+        notes.add(Harm::Outage, grants(inputs).any(is_new).then(|| Message::of(&access::GRANTS).text(note)));
+    }
+    notes
+}
+
 /// The plugin cannot tell whether anybody relies on these.
 fn lost_access(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let fails_closed = plan.template.adds(Feature::FailsClosed);
     let closes = plan.template.adds(Feature::ClosedDefaults);
-    let has_other_glue = inputs.is_written(&presto::COORDINATOR_CONFIGURATION) && !catalogs::nodes_use_glue(inputs);
+    let has_own_files =
+        [&presto::COORDINATOR_CONFIGURATION, &presto::BOOTSTRAP_SCRIPT].iter().any(|one| inputs.is_written(one));
+    let has_other_glue = has_own_files && !catalogs::has_any_in_glue(inputs);
     let were_ports_open = prior.private_state.derived.get(web_ports::PARAMETER).is_none_or(|ports| ports != "closed");
     let all = [
         (
@@ -123,6 +141,11 @@ fn lost_access(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
             "only coordinators keep the nodes' IAM role, so add the new roles of workers and the metastore to the bucket \
              policies, key policies and Lake Formation grants that name it; to keep one role, set ",
             &ec2::INSTANCE_PROFILE,
+        ),
+        (
+            plan.template.adds(Feature::OwnRoles) && inputs.is_absent(&ec2::INSTANCE_PROFILE),
+            "nodes can no longer use folders beside the root mount whose names start like its own; add their bucket to ",
+            &s3::DATA_BUCKETS,
         ),
         (
             fails_closed && prior.inputs.is_written(&access::GRANTS) && inputs.is_written(&access::GRANTS),
@@ -205,11 +228,18 @@ fn refused_statements(inputs: &Inputs, plan: &Plan) -> Option<Message> {
     plan.template.adds(Feature::Guards).then_some(())?;
     let engine = plan.engine.unwrap_or(Engine::trino(releases::DEFAULT));
     let [hive, iceberg, delta] = ["hive", "iceberg", "delta"].map(|connector| may_have(inputs, connector));
+    let is_trino = engine.trino_release().is_some();
     let all = [
         ("hive-columns", hive, "DROP COLUMN and RENAME COLUMN where a Hive table's files would be misread"),
         ("hive-buckets", hive, "inserts into Hive tables with bucketing_version=2"),
-        ("table-folders", hive || iceberg || delta, "a new table or schema in another table's folder"),
-        ("deletion-vectors", delta, "writes to Delta Lake tables with deletion vectors"),
+        ("table-folders", is_trino && (hive || iceberg || delta), "a new table or schema in another table's folder"),
+        ("table-folders", is_trino && hive, "DELETE of whole partitions of an external Hive table"),
+        ("deletion-vectors", delta, "writes to Delta Lake tables with deletion vectors, and reads that would be wrong"),
+        ("table-folders", !is_trino && iceberg, "`remove_orphan_files`"),
+        ("partition-projection", hive, "queries of tables with partition projection"),
+        ("parquet-types", hive || iceberg, "Parquet files with nanoseconds, or with another scale of decimals"),
+        ("nested-fields", iceberg, "queries of Iceberg tables with renamed fields of a row"),
+        ("transactional-tables", hive, "queries of transactional Hive tables"),
     ];
     let refused =
         all.iter().filter(|(guard, applies, _)| *applies && engine.gets_guard(guard) && !disables(inputs, guard));

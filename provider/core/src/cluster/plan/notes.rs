@@ -80,6 +80,7 @@ pub fn of_change(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Notes {
     notes.add(NoteTopic::Effects, order(plan));
     notes.append(coordinator_count::notes(prior, inputs, plan));
     notes.add(Harm::Outage, old_permissions::outages(&prior.inputs, inputs, plan));
+    notes.add(Harm::Outage, super::tls::outages(&prior.inputs, inputs, plan));
     notes.add(Harm::Outage, advice);
     notes.add(NoteTopic::Effects, isolation::note(inputs, plan, &prior.private_state));
     notes.add(NoteTopic::Effects, side_effects(inputs, plan));

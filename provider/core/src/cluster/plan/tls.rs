@@ -70,6 +70,21 @@ pub fn violations(before: Option<&Inputs>, inputs: &Inputs, plan: &Plan) -> Vec<
     found
 }
 
+/// Catalogs change while the old nodes run, but only new nodes get a CA.
+pub fn outages(before: &Inputs, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
+    let verifies = |inputs: &Inputs, tls: &Path| inputs.at(tls).as_text().is_none_or(|value| value == "verify");
+    let existing = databases(before).into_iter().map(|one| one.tls).filter(|tls| tls.is_within(CATALOGS.path));
+    let did_not =
+        |tls: &Path| !verifies(before, tls) || before.at(tls).is_null() && plan.template.adds(Feature::ClosedDefaults);
+    let kept = Vec::from_iter(databases(inputs).into_iter().map(|one| one.tls));
+    let starting = existing.filter(|tls| did_not(tls) && kept.contains(tls) && verifies(inputs, tls));
+    let note = |tls: Path| {
+        let text = ": if the server needs the new CA, this catalog fails until all nodes are replaced; to avoid that, first apply only ";
+        Message::default().path(&tls).text(text).field(&TRUSTED_CERTIFICATES_SECRET_ARN)
+    };
+    starting.filter(|_| plan.touches(&TRUSTED_CERTIFICATES_SECRET_ARN)).map(note).collect()
+}
+
 /// An RDS Proxy has a public certificate. Source: Amazon RDS user guide, "RDS Proxy security".
 fn has_ca_of_rds(endpoint: &str) -> bool {
     let (host, _) = host_and_port(endpoint);
