@@ -71,7 +71,7 @@ fn shape(attribute: &Attribute) -> Value {
         Shape::List => (LIST, text()),
         Shape::Set => (SET, text()),
         Shape::Map => (MAP, text()),
-        Shape::Sets => (MAP, json!({ "schema": { "type": SET, "element": text() } })),
+        Shape::Sets => (MAP, json!({ "schema": { "type": LIST, "element": text() } })),
         Shape::Object(inner) => (MAP, json!({ "resource": shapes(inner) })),
         Shape::Objects(inner) => (LIST, json!({ "resource": shapes(inner) })),
         // The bridge treats a map whose element is a resource as a single object, hence the extra level.

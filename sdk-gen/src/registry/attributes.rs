@@ -109,7 +109,7 @@ fn kind(shape: &Shape) -> &'static str {
         Shape::List => "List of String",
         Shape::Set => "Set of String",
         Shape::Map => "Map of String",
-        Shape::Sets => "Map of Set of String",
+        Shape::Sets => "Map of List of String",
         Shape::Object(_) => "Attributes",
         Shape::Objects(_) => "Attributes List",
         Shape::Named(_) => "Attributes Map",

@@ -160,7 +160,7 @@ fn value(wire: &Wire, shape: &Shape, path: &Path, names: Names, depth: usize) ->
         (Wire::Array(items), Shape::List | Shape::Set) => each(items, &Shape::Text),
         (Wire::Array(items), Shape::Objects(attributes)) => each(items, &Shape::Object(attributes.clone())),
         (Wire::Map(pairs), Shape::Map) => by_key(pairs, &Shape::Text),
-        (Wire::Map(pairs), Shape::Sets) => by_key(pairs, &Shape::Set),
+        (Wire::Map(pairs), Shape::Sets) => by_key(pairs, &Shape::List),
         (Wire::Map(pairs), Shape::Named(attributes)) => by_key(pairs, &Shape::Object(attributes.clone())),
         (Wire::Map(_), Shape::Object(attributes)) => Ok(Value::Map(fields(wire, attributes, path, names, depth)?)),
         _ => Err(malformed(path, "does not match the type of its attribute")),

@@ -61,7 +61,7 @@ fn wire(value: &Value, shape: &Shape) -> Wire {
         (Value::List(items), Shape::Set) => set(items),
         (Value::List(items), _) => Wire::Array(items.iter().map(|item| wire(item, &Shape::Text)).collect()),
         (Value::Map(map), _) => {
-            let element = if matches!(shape, Shape::Sets) { Shape::Set } else { Shape::Text };
+            let element = if matches!(shape, Shape::Sets) { Shape::List } else { Shape::Text };
             Wire::Map(map.iter().map(|(key, value)| (Wire::from(key.as_str()), wire(value, &element))).collect())
         }
         (Value::Bool(flag), _) => Wire::Boolean(*flag),

@@ -26,7 +26,8 @@ pub fn type_of(shape: &Shape) -> &'static str {
         Shape::List => r#"["list","string"]"#,
         Shape::Set => r#"["set","string"]"#,
         Shape::Map => r#"["map","string"]"#,
-        Shape::Sets => r#"["map",["set","string"]]"#,
+        // The clients compare each element of a set with all others. A plan ignores the order of these lists.
+        Shape::Sets => r#"["map",["list","string"]]"#,
         // Objects are nested attributes, which have no type of this form.
         Shape::Object(_) | Shape::Objects(_) | Shape::Named(_) => r#""dynamic""#,
     }
