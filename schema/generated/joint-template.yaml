@@ -113,7 +113,7 @@ Metadata:
           ScheduledWorkers1, ScheduledWorkers2, ScheduledWorkers3, ScheduledWorkers4, ScheduledWorkers5,
           ScheduledWorkers6, WorkersMaximum, WorkersMinInService, WorkersBatchSize, CoordinatorsMinInService,
           CoordinatorsBatchSize, CoordinatorsPause, NodeGeneration, SlotSets, BootTimeout, Drain, AccessRevision,
-          OptionsRevision, ResourceTypes]
+          RepairRevision, OptionsRevision, ResourceTypes]
 
 Parameters:
   VPC:
@@ -1329,6 +1329,12 @@ Parameters:
       applied in a tag.
     Default: ""
     Type: "String"
+  RepairRevision:
+    Description: >-
+      `0` or `1`. A change makes CloudFormation write the shared IAM policies and the DNS record again, which restores
+      deleted ones.
+    Default: 0
+    Type: "Number"
   OptionsRevision:
     Description: >-
       Digest of inputs that may affect no resource. It is only used in the log group's metadata, so that
@@ -1447,7 +1453,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q d6a56f1f91d96898bf284db791ffc1c086224c9e08edec76d5be8f2cea28d217 && exec bash node.sh boot
+        sha256sum node.sh | grep -q bffcd68cdf6d1da3d77525db8327db43289a83c1249c02bc6a61f1cf23e1547f && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -2264,7 +2270,8 @@ Resources:
         Version: "2012-10-17"
         Statement:
           # Read the node script, report the boot, find other nodes, read the node's group and hook
-          - Effect: Allow
+          - Sid: {Fn::Sub: "EveryNode${RepairRevision}"}
+            Effect: Allow
             Action: [cloudformation:DescribeStackResource, cloudformation:SignalResource]
             Resource: {Ref: AWS::StackId}
           - Effect: Allow
@@ -2319,7 +2326,8 @@ Resources:
         Statement:
           # The Alluxio root mount, with or without a trailing slash, and everything under it. Alluxio also requests the
           # mount itself as an object, and fails if that is denied
-          - Effect: Allow
+          - Sid: {Fn::Sub: "TableUsers${RepairRevision}"}
+            Effect: Allow
             Action: ["s3:*MultipartUpload*", s3:DeleteObject, s3:GetBucketLocation, s3:GetObject, s3:ListBucket, s3:PutObject]
             Resource:
               - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: AlluxioS3RootMount}]}]}]]}
@@ -2357,7 +2365,8 @@ Resources:
       PolicyDocument:
         Version: "2012-10-17"
         Statement:
-          - Effect: Allow
+          - Sid: {Fn::Sub: "TrinoNodes${RepairRevision}"}
+            Effect: Allow
             Action: secretsmanager:GetSecretValue
             Resource:
               - {Ref: SharedSecret}
@@ -3390,7 +3399,7 @@ Resources:
       HostedZoneId: {Ref: HostedZoneId}
       Name: {Ref: DnsName}
       Type: A
-      TTL: "60"
+      TTL: {Fn::Sub: "6${RepairRevision}"}
       ResourceRecords: [{Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]
   # Coordinators poll this while Trino runs (see access_list.py), so changing it does not replace nodes.
   AccessList:
@@ -3417,7 +3426,7 @@ Resources:
             publishes=${Publishes}
             unrestricted=${Unrestricted}
             configuration=${AdditionalCoordinatorConfigurationURI} ${CoordinatorConfigurationSha256} ${BootstrapScriptURI} ${BootstrapScriptSha256} ${ConfigOfNodes} ${ConfigOfCoordinators}
-            client=${OidcIssuer} ${OidcClientId}
+            oidc_client=${OidcIssuer} ${OidcClientId}
             permissions=${CertificateArn},${Login},${Reads},${ManagedPolicies}
           - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
             Reads: {Fn::Join: [",", {Ref: CoordinatorReads}]}
@@ -4048,7 +4057,7 @@ Resources:
                     if refusal := rules_check.refusal(self._engine, text, self._node.home):
                         self._refused_rules = (digest, refusal)
                     else:
-                        self.good.rules, self.good.rules_sha256 = _text(json.loads(text)), digest
+                        self.good.rules, self.good.rules_sha256 = _text(grants.covering_copies(json.loads(text))), digest
                 if digest != self.good.rules_sha256:
                     raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
                 self.good.rules_source = source
@@ -4128,7 +4137,9 @@ Resources:
 
 
             configuration: str = ""
-            client: str = ""
+
+
+            oidc_client: str = ""
 
             permissions: str = ""
 
@@ -4146,7 +4157,7 @@ Resources:
                 return "presto.https.certificateArn" if self.certificate else "presto.https.certificateSecretArn"
 
             def has_client_of(self, settings):
-                return self.client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
+                return self.oidc_client.split() == f"{settings.oidc_issuer} {settings.oidc_client}".split()
 
             def is_for(self, settings):
                 own = f"{settings.configuration} {settings.configuration_sha256} {settings.script} {settings.script_sha256}"
@@ -5801,10 +5812,14 @@ Resources:
             "GrantedLocations": HIVE + ICEBERG + DELTA,
             "HiveBuckets": HIVE,
             "HiveColumns": HIVE,
+            "NestedFields": ICEBERG,
             "NestedFolders": HIVE + ICEBERG + DELTA,
+            "OrphanFiles": ICEBERG,
+            "PartitionProjection": HIVE,
             "ReadOnlyIceberg": ICEBERG,
             "RepeatedCommits": ICEBERG,
             "TableFolders": ICEBERG + DELTA,
+            "TextFilters": ("mysql", "postgresql"),
         }
 
         OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
@@ -5813,6 +5828,7 @@ Resources:
 
         OF_PLUGINS = {
             "CacheFileSystemFactory": (*HIVE, *ICEBERG, *DELTA, "hudi"),
+            "PrimitiveField": HIVE + ICEBERG,
             "TracingFileSystemFactory": HIVE + ICEBERG + DELTA,
         }
 
@@ -6957,7 +6973,7 @@ Resources:
             files.give(USER, DATA)
             if not _read(DATA / "key"):
                 files.write_as(USER, DATA / "key", token_urlsafe(42))
-            shared = files.read(Path(__file__).with_name("superset_config.py"))
+            shared = "".join(files.read(Path(__file__).with_name(name)) for name in ("superset_config.py", "superset_sql.py"))
             files.write(SUPERSET / "config.py", shared + superset.config(settings))
             run = partial(process.run, "env", f"HOME={DATA}", user=USER, environment=ENVIRONMENT, timeout=1800)
             run(SUPERSET / "bin/superset", "db", "upgrade")
@@ -7002,7 +7018,7 @@ Resources:
                 security_manager.add_user("admin", "Admin", "Admin", "admin@localhost", role, password)
             database = db.session.query(Database).filter_by(database_name="Presto").first()
 
-            if not database or database.sqlalchemy_uri == former_connection:
+            if not database or former_connection in ("", database.sqlalchemy_uri):
                 database = database or Database(database_name="Presto")
                 database.set_sqlalchemy_uri(connection)
                 database.password = trino_password or None
@@ -7049,6 +7065,67 @@ Resources:
 
 
         TrinoDialect.get_indexes = _indexes
+        EOF
+        cat >starburst_node/boot/superset_sql.py <<'EOF'
+
+
+
+
+
+
+
+        from typing import Any
+
+        from sqlglot import exp
+        from sqlglot.dialects import Presto, Trino
+
+
+        def _keeping_text(dialect):
+
+
+            def rewritten(node):
+
+                return node.sql(dialect, comments=False)
+
+            def noting(parse):
+                def parse_and_note(parser, *arguments, **options):
+                    first, node = parser._curr, parse(parser, *arguments, **options)
+                    if first and node is not None and not isinstance(node, exp.Query):
+                        node.meta["typed"] = (parser.sql[first.start : parser._prev.end + 1], rewritten(node))
+                    return node
+
+                return parse_and_note
+
+            def write(generator, node, key= None, comment= True):
+                text, before = node.meta.get("typed", ("", "")) if isinstance(node, exp.Expression) and not key else ("", "")
+                if text and before == rewritten(node):
+                    return generator._replace_line_breaks(text)
+                return dialect.Generator.sql(generator, node, key, comment)
+
+            steps = {name: noting(getattr(dialect.Parser, name)) for name in ("_parse_disjunction", "_parse_unary")}
+            parser, generator = (
+                type("Parser", (dialect.Parser,), steps),
+                type("Generator", (dialect.Generator,), {"sql": write}),
+            )
+            return type(dialect)(f"Typed{dialect.__name__}", (dialect,), {"Parser": parser, "Generator": generator})
+
+
+        def _dialects():
+
+            from superset.sql.parse import SQLStatement
+
+            set_limit = SQLStatement.set_limit_value
+
+            def keep_fetch_first(statement, *arguments, **options):
+
+                if not isinstance(statement._parsed.args.get("limit"), exp.Fetch):
+                    set_limit(statement, *arguments, **options)
+
+            SQLStatement.set_limit_value = keep_fetch_first
+            return {"presto": _keeping_text(Presto), "trino": _keeping_text(Trino)}
+
+
+        SQLGLOT_DIALECTS_EXTENSIONS = _dialects
         EOF
         cat >starburst_node/boot/topology.py <<'EOF'
 
@@ -7306,6 +7383,10 @@ Resources:
             files.link(paths.CACHE, folder)
             return size - settings.share_of_alluxio(size)
         EOF
+  NodeScript7E:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/catalog_files.py <<'EOF'
 
 
@@ -7460,10 +7541,6 @@ Resources:
                 return role
             raise NodeError("the stack has no role for S3 Tables")
         EOF
-  NodeScript7E:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/catalog_list.py <<'EOF'
 
 
@@ -7656,6 +7733,8 @@ Resources:
         NODE_USER = "starburst-node"
         MAINTENANCE_USER = "starburst-maintenance"
         SUPERSET_USER = "superset"
+
+        INTERNAL_USER = "<internal>"
 
         RANDOM_USER_PREFIX = "catalogs-"
 
@@ -8379,6 +8458,10 @@ Resources:
 
                 return []
 
+            def node_properties(self):
+
+                return {}
+
             def coordinator_properties(self):
                 return {"discovery-server.enabled": "true"}
 
@@ -8569,6 +8652,10 @@ Resources:
 
                 return [*OPENS, *opens("java.net")]
         EOF
+  NodeScript7F:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/engines/trino.py <<'EOF'
 
 
@@ -8590,6 +8677,11 @@ Resources:
 
             def jvm_options(self):
                 return ["--add-modules=jdk.incubator.vector"] if self.java >= 25 else []
+
+            def node_properties(self):
+
+
+                return {"http-server.http2.stream-idle-timeout": "5m"}
 
             def coordinator_properties(self):
                 return {}
@@ -8808,10 +8900,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7F:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/guards/CacheFileSystemFactory.java <<'EOF'
         package io.trino.filesystem.cache;
 
@@ -9561,6 +9649,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7G:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/guards/Guards.java <<'EOF'
         import static java.util.stream.Collectors.toList;
 
@@ -9662,7 +9754,6 @@ Resources:
         }
         EOF
         cat >starburst_node/guards/HiveBuckets.java <<'EOF'
-        import com.facebook.presto.common.predicate.TupleDomain;
         import com.facebook.presto.spi.*;
         import com.facebook.presto.spi.connector.ConnectorMetadata;
         import java.util.List;
@@ -9679,25 +9770,10 @@ Resources:
                 var session = call.argument(ConnectorSession.class);
                 var table = metadata.getTableMetadata(session, call.argument(ConnectorTableHandle.class));
                 var buckets = (List<?>) table.getProperties().get("bucketed_by");
-                if (buckets != null && !buckets.isEmpty() && !version(metadata, session, table.getTable()).equals("1")) {
+                if (buckets != null && !buckets.isEmpty() && !HiveProperties.get(call, "bucketing_version", "1").equals("1")) {
                     throw refusal("PrestoDB cannot insert into a table with bucketing_version=2, because other engines would miss "
                             + "the rows. Insert with Trino, or into a table that PrestoDB created");
                 }
-            }
-
-            private static String version(ConnectorMetadata metadata, ConnectorSession session, SchemaTableName table) {
-                var name = new SchemaTableName(table.getSchemaName(), table.getTableName() + "$properties");
-                var properties = metadata.getSystemTable(session, name).orElseThrow();
-                var columns = properties.getTableMetadata().getColumns();
-                try (var row = properties.cursor(null, session, TupleDomain.all())) {
-                    row.advanceNextPosition();
-                    for (int at = 0; at < columns.size(); at++) {
-                        if (columns.get(at).getName().equals("bucketing_version")) {
-                            return row.getSlice(at).toStringUtf8();
-                        }
-                    }
-                }
-                return "1";
             }
         }
         EOF
@@ -9748,10 +9824,81 @@ Resources:
             }
         }
         EOF
-  NodeScript7G:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
+        cat >starburst_node/guards/HiveProperties.java <<'EOF'
+        import com.facebook.presto.common.predicate.TupleDomain;
+        import com.facebook.presto.spi.*;
+        import com.facebook.presto.spi.connector.ConnectorMetadata;
+
+
+        final class HiveProperties {
+            private HiveProperties() {}
+
+
+            static String get(Call call, String key, String otherwise) throws Throwable {
+                var session = call.argument(ConnectorSession.class);
+                var table = (SchemaTableName) Call.ask(call.argument(ConnectorTableHandle.class), "getSchemaTableName");
+                var name = new SchemaTableName(table.getSchemaName(), table.getTableName() + "$properties");
+                var properties = ((ConnectorMetadata) call.target).getSystemTable(session, name).orElseThrow();
+                var columns = properties.getTableMetadata().getColumns();
+                try (var row = properties.cursor(null, session, TupleDomain.all())) {
+                    row.advanceNextPosition();
+                    for (int at = 0; at < columns.size(); at++) {
+                        if (columns.get(at).getName().equals(key)) {
+                            return row.getSlice(at).toStringUtf8();
+                        }
+                    }
+                }
+                return otherwise;
+            }
+        }
+        EOF
+        cat >starburst_node/guards/NestedFields.java <<'EOF'
+        import com.facebook.presto.iceberg.IcebergUtil;
+        import com.facebook.presto.spi.*;
+        import com.facebook.presto.spi.classloader.ThreadContextClassLoader;
+        import com.facebook.presto.spi.connector.ConnectorMetadata;
+        import java.util.HashMap;
+        import java.util.Map;
+        import org.apache.iceberg.types.Type;
+
+
+        final class NestedFields extends Guard {
+            NestedFields() {
+                super("getColumnHandles");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                var inner = call.target.getClass().getDeclaredField("delegate");
+                inner.setAccessible(true);
+                var name = (SchemaTableName) Call.ask(call.argument(ConnectorTableHandle.class), "getSchemaTableName");
+                try (var loader = new ThreadContextClassLoader(getClass().getClassLoader())) {
+                    var table = IcebergUtil.getIcebergTable((ConnectorMetadata) inner.get(call.target), call.argument(ConnectorSession.class), name);
+                    var seen = new HashMap<Object, Object>();
+                    for (var schema : table.schemas().values()) {
+                        for (var column : schema.columns()) {
+                            compare(column.fieldId(), column.type(), seen);
+                        }
+                    }
+                }
+            }
+
+
+            private static void compare(int parent, Type type, Map<Object, Object> seen) throws Throwable {
+                if (!type.isNestedType()) {
+                    return;
+                }
+                for (var field : type.asNestedType().fields()) {
+                    String name = parent + "." + field.name().toLowerCase();
+                    if (!seen.computeIfAbsent(field.fieldId(), id -> name).equals(name)
+                            || !seen.computeIfAbsent(name, key -> field.fieldId()).equals(field.fieldId())) {
+                        throw refusal("PrestoDB would misread the field " + field.name() + ", which was renamed or added again. Use Trino");
+                    }
+                    compare(field.fieldId(), field.type(), seen);
+                }
+            }
+        }
+        EOF
         cat >starburst_node/guards/NestedFolders.java <<'EOF'
         import io.trino.filesystem.Location;
         import io.trino.filesystem.TrinoFileSystemFactory;
@@ -9852,6 +9999,81 @@ Resources:
                 if (owner != null) {
                     throw refusal("The location " + folder + " is in the folder of " + owner + " would delete it" + ADVICE);
                 }
+            }
+        }
+        EOF
+        cat >starburst_node/guards/OrphanFiles.java <<'EOF'
+
+        final class OrphanFiles extends Guard {
+            @Override
+            boolean watches(Call call) {
+                return Procedures.areListed(call);
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                Procedures.guard(call, (procedure, arguments, fromEngine) -> {
+                    if (procedure.equals("remove_orphan_files")) {
+                        throw refusal("With PrestoDB, two tables can have the same folder, and this would delete the other's files. Use Trino");
+                    }
+                });
+            }
+        }
+        EOF
+        cat >starburst_node/guards/PartitionProjection.java <<'EOF'
+
+        final class PartitionProjection extends Guard {
+            PartitionProjection() {
+                super("getColumnHandles");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                if (HiveProperties.get(call, "projection.enabled", "").equalsIgnoreCase("true")) {
+                    throw refusal("PrestoDB lacks partition projection, so this table would look empty. Use Trino");
+                }
+            }
+        }
+        EOF
+        cat >starburst_node/guards/PrimitiveField.java <<'EOF'
+        package com.facebook.presto.parquet;
+
+        import com.facebook.presto.common.type.DecimalType;
+        import com.facebook.presto.common.type.Type;
+        import com.facebook.presto.spi.PrestoException;
+        import com.facebook.presto.spi.StandardErrorCode;
+        import org.apache.parquet.schema.LogicalTypeAnnotation.*;
+
+
+        public class PrimitiveField extends Field {
+            private final RichColumnDescriptor inFile;
+            private final int number;
+
+            public PrimitiveField(Type type, int repetition, int definition, boolean isRequired, RichColumnDescriptor inFile, int number) {
+                super(type, repetition, definition, isRequired);
+                this.inFile = inFile;
+                this.number = number;
+                if (isMisread(type, inFile.getPrimitiveType().getLogicalTypeAnnotation())) {
+                    throw new PrestoException(StandardErrorCode.NOT_SUPPORTED, "PrestoDB would misread the Parquet column "
+                            + inFile.getPrimitiveType() + " as " + type + ". Use Trino, or write the file with the table's types");
+                }
+            }
+
+            private static boolean isMisread(Type type, Object stored) {
+                if (stored instanceof DecimalLogicalTypeAnnotation) {
+                    return ((DecimalLogicalTypeAnnotation) stored).getScale() != (type instanceof DecimalType ? ((DecimalType) type).getScale() : 0);
+                }
+                boolean hasNanos = stored instanceof TimestampLogicalTypeAnnotation && ((TimestampLogicalTypeAnnotation) stored).getUnit() == TimeUnit.NANOS
+                        || stored instanceof TimeLogicalTypeAnnotation && ((TimeLogicalTypeAnnotation) stored).getUnit() == TimeUnit.NANOS;
+                return hasNanos && type.getTypeSignature().getBase().startsWith("time");
+            }
+
+            public RichColumnDescriptor getDescriptor() {
+                return inFile;
+            }
+
+            public int getId() {
+                return number;
             }
         }
         EOF
@@ -10079,6 +10301,45 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/TextFilters.java <<'EOF'
+        import com.facebook.presto.common.predicate.*;
+        import com.facebook.presto.spi.*;
+        import java.util.HashMap;
+        import java.util.List;
+
+
+        final class TextFilters extends Guard {
+            TextFilters() {
+                super("getTableLayout");
+            }
+
+            @Override
+            boolean watches(Call call) {
+                return call.name().startsWith("getTableLayout") && call.indexOf(Constraint.class) >= 0;
+            }
+
+            @Override
+            @SuppressWarnings("unchecked")
+            void check(Call call) throws Throwable {
+                TupleDomain<ColumnHandle> filter = call.argument(Constraint.class).getSummary();
+                if (filter.isNone()) {
+                    return;
+                }
+                var kept = new HashMap<>(filter.getDomains().get());
+                kept.values().removeIf(TextFilters::hasRangeOfText);
+                call.arguments[call.indexOf(Constraint.class)] = new Constraint<>(TupleDomain.withColumnDomains(kept));
+                Object result = call.proceed();
+                var layout = (ConnectorTableLayoutResult) (result instanceof List ? ((List<?>) result).get(0) : result);
+                var unfiltered = new ConnectorTableLayoutResult(layout.getTableLayout(), filter);
+                call.answer(result instanceof List ? List.of(unfiltered) : unfiltered);
+            }
+
+            private static boolean hasRangeOfText(Domain domain) {
+                return domain.getType().getTypeSignature().getBase().endsWith("char") && !domain.getValues().isAll()
+                        && !domain.getValues().getRanges().getOrderedRanges().stream().allMatch(Range::isSingleValue);
+            }
+        }
+        EOF
         cat >starburst_node/guards/TracingFileSystemFactory.java <<'EOF'
         package io.trino.filesystem.tracing;
 
@@ -10222,6 +10483,7 @@ Resources:
         import json
         import re
         import time
+        from collections.abc import Iterable
         from dataclasses import dataclass
         from typing import Any
 
@@ -10254,6 +10516,12 @@ Resources:
                 return start <= now < end if start < end else not end <= now < start
 
 
+        def most_careful(entries):
+
+            days = zip(*((entry.expire_days, entry.orphan_days) for entry in entries))
+            return Entry([], "", *(max(each) if all(each) else 0 for each in days))
+
+
         def parse(listed):
 
             try:
@@ -10270,6 +10538,10 @@ Resources:
                 raise ValueError
             return Entry(grants.patterns(written["tables"]), schedule, *days)
         EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/maintenance/rounds.py <<'EOF'
 
 
@@ -10277,12 +10549,12 @@ Resources:
 
         import time
         from collections.abc import Callable
-        from dataclasses import dataclass
+        from dataclasses import astuple, dataclass
         from functools import partial
 
         from starburst_node.errors import NodeError
         from starburst_node.maintenance import tables
-        from starburst_node.maintenance.entries import Entry
+        from starburst_node.maintenance.entries import Entry, most_careful
         from starburst_node.maintenance.session import GiveWayError, Session
         from starburst_node.maintenance.tables import History, Table
         from starburst_node.own_queries import QueryError
@@ -10322,12 +10594,14 @@ Resources:
                 is_managed_by_aws,
                 *,
                 has_folder_guard,
+                reads_nested_deletes= False,
             ):
                 self._session = session
                 self._entries = entries
                 self._states = states
                 self._is_managed_by_aws = is_managed_by_aws
                 self._has_folder_guard = has_folder_guard
+                self._reads_nested_deletes = reads_nested_deletes
                 self._folders: dict[Table, str] | NodeError | None = None
 
             def run(self):
@@ -10366,7 +10640,7 @@ Resources:
                     if not (entry.expire_days or entry.orphan_days):
                         state.cleaning_problem = ""
                     elif time.time() >= state.clean_at:
-                        self._clean(table, entry, state, change)
+                        self._clean(table, state, change)
                 except GiveWayError as reason:
                     state.waits = str(reason)
                 state.checked = time.time()
@@ -10395,6 +10669,8 @@ Resources:
                         raise GiveWayError("other tables have their turn")
                     if time.monotonic() >= ends_at:
                         break
+                    if not self._reads_nested_deletes:
+                        tables.check_deletes_are_read(self._session.read, table)
                     try:
                         change(statement)
                     except QueryError as error:
@@ -10410,18 +10686,20 @@ Resources:
                 if errors:
                     raise errors[0]
 
-            def _clean(self, table, entry, state, change):
+            def _clean(self, table, state, change):
                 try:
                     folders = self._all_folders()
                     tables.check_owns_its_files(self._session.read, table, folders)
+                    aliases = [one for one, folder in folders.items() if folder == folders[table]]
+                    entry = most_careful(filter(None, (self._entry(*astuple(one)) for one in aliases)))
                     if entry.expire_days:
-                        change(tables.deletion(table, "expire_snapshots", entry.expire_days))
+                        change(tables.expiry(self._session.read, table, entry.expire_days))
                     if entry.orphan_days and not self._has_folder_guard:
                         raise NodeError("orphans are not removed without the guard table-folders")
                     if entry.orphan_days and not tables.UNIQUE_FOLDER.search(folders[table]):
                         raise NodeError("orphans are not removed, because another table could have the same folder")
                     if entry.orphan_days:
-                        change(tables.deletion(table, "remove_orphan_files", entry.orphan_days))
+                        change(tables.orphan_removal(table, entry.orphan_days))
                     state.cleaning_problem, state.clean_at = "", time.time() + tables.DAY_SECONDS
                 except NodeError as error:
                     state.cleaning_problem, state.clean_at = str(error), time.time() + tables.DAY_SECONDS / 24
@@ -10524,6 +10802,7 @@ Resources:
 
         from __future__ import annotations
 
+        import math
         import re
         from collections.abc import Callable, Iterable, Iterator
         from dataclasses import dataclass
@@ -10644,8 +10923,35 @@ Resources:
                     yield batch
 
 
-        def deletion(table, procedure, days):
-            return f"ALTER TABLE {table.sql()} EXECUTE {procedure}(retention_threshold => '{days * DAY_SECONDS}s')"
+        def check_deletes_are_read(query, table):
+
+            if query(f"SELECT 1 FROM {table.sql('$files')} WHERE content = 2 LIMIT 1") and any(
+                row[1].startswith("row(") for row in query(f"SHOW COLUMNS FROM {table.sql()}")
+            ):
+                raise NodeError("this release can misread the equality deletes of a table with a column of the type row")
+
+
+        def expiry(query, table, days):
+
+
+
+
+            [[age]] = query(
+                "SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM (SELECT snapshot_id, "
+                f"lead(to_unixtime(made_current_at)) OVER (ORDER BY made_current_at) AS ended FROM {table.sql('$history')}) "
+                f"JOIN {table.sql('$snapshots')} USING (snapshot_id) "
+                f"WHERE ended IS NULL OR ended > to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+            )
+
+            return _deletion(table, "expire_snapshots", max(days * DAY_SECONDS, math.ceil((age or 0) + DAY_SECONDS / 480)))
+
+
+        def orphan_removal(table, days):
+            return _deletion(table, "remove_orphan_files", days * DAY_SECONDS)
+
+
+        def _deletion(table, procedure, seconds):
+            return f"ALTER TABLE {table.sql()} EXECUTE {procedure}(retention_threshold => '{seconds}s')"
 
 
         def folder(query, table):
@@ -10685,10 +10991,6 @@ Resources:
         def _texts(texts):
             return ", ".join(quoted(text, "'") for text in texts)
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -11232,6 +11534,7 @@ Resources:
         capability hkdf-token-key trino:480-
         # The coordinator sets how many workers cache a file, and no longer each catalog.
         capability scheduler-preferred-hosts trino:481-
+        capability nested-equality-deletes trino:484-
         # All catalogs of a node share one file cache.
         capability shared-file-cache trino:484-
         EOF
@@ -11271,6 +11574,10 @@ Resources:
         # Source: Homebrew's formula.
         https://repo1.maven.org/maven2/com/facebook/presto/presto-server/0.296/presto-server-0.296.tar.gz 3c009ed344c4d903df169893fffcc03d6b2f813894c6e94aa9179a4ddd250821
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/packages/pyhive.txt <<'EOF'
         # Superset's driver for PrestoDB and PrestoSQL, and its one missing dependency: URI and SHA-256.
         https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
@@ -11492,6 +11799,7 @@ Resources:
         table-folders NestedFolders - trino:440-
         table-folders ExternalPartitions - trino:440-
         table-folders TracingFileSystemFactory - trino:440-
+        table-folders OrphanFiles - prestodb
         repeated-commits RepeatedCommits 31246 trino:455-483
         deletion-vectors DeletionVectors 30343,30985,31252,31253 trino:454-483
         # PrestoDB 0.297 has version 2 of the AWS SDK for Glue, which `GlueCommits` does not extend.
@@ -11499,6 +11807,10 @@ Resources:
         iceberg-commits ReadOnlyIceberg - prestodb:0-286 prestodb:297- prestosql
         transactional-tables TransactionalTables - prestodb
         hive-buckets HiveBuckets 25148 prestodb
+        partition-projection PartitionProjection - prestodb
+        parquet-types PrimitiveField 27208 prestodb
+        nested-fields NestedFields - prestodb
+        text-filters TextFilters - prestodb
 
         # Not bugs, but limits of access that the engines cannot express.
         read-only-glue GlueWrites - trino prestodb prestosql
@@ -11754,10 +12066,6 @@ Resources:
                 groups[folder.tables.get(f"{parent}/")].append(file)
             return groups
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/preload/progress.py <<'EOF'
 
 
@@ -12199,6 +12507,9 @@ Resources:
         ENGINE = "127.0.0.77"
         STATUS_PATH = "/starburst-proxy"
         RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
+
+
+        READERS, READER_SECONDS = "readers", 45
         HOLD_SECONDS = 300
         STOP_SECONDS = 10
         MAX_CONNECTIONS = 8000
@@ -12284,9 +12595,12 @@ Resources:
                 "timeout client 10m",
                 "timeout server 10m",
                 "timeout http-request 1m",
-                "timeout http-keep-alive 3m",
+
+                "timeout http-keep-alive 330s",
                 "backend sources",
                 f"stick-table type ip size {2 * MAX_CONNECTIONS} expire 1m store conn_cur",
+                f"backend {READERS}",
+                f"stick-table type integer size 1 expire {READER_SECONDS}s",
                 "frontend hold",
                 "mode tcp",
                 f"bind {SOCKETS}/hold mode 600",
@@ -12380,6 +12694,7 @@ Resources:
                 f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
                 f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
                 "acl is_forwarded var(txn.target) -m beg to-",
+                f"http-request track-sc1 int(1) table {READERS} if {{ path_reg '{RESULT}' }} !is_forwarded",
                 f"use_backend %[var(txn.target)]-{scheme} if is_forwarded is_of_client",
                 f"use_backend %[var(txn.target)]-{scheme}-spooled if is_forwarded {{ path_beg /v1/spooled/ }}",
                 f"use_backend new-{scheme} if is_new",
@@ -12415,6 +12730,10 @@ Resources:
                     lines += ["retry-on conn-failure 404 500 503", "option redispatch 1"]
             return lines
         EOF
+  NodeScript7J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/restart.py <<'EOF'
 
 
@@ -12564,6 +12883,10 @@ Resources:
                 raise NodeError(f"HAProxy refuses a route: {error}")
             entries = _command(f"show map {ROUTES}").splitlines()
             files.update(ROUTES, properties.lines(entry.partition(" ")[2] for entry in entries), reader="")
+
+
+        def has_readers():
+            return "key=" in _command(f"show table {config.READERS}")
 
 
         def default_route():
@@ -12944,10 +13267,6 @@ Resources:
         def answers():
             return bool(web.answer(f"{RELAY}/alive"))
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/relay/tokens.py <<'EOF'
 
 
@@ -13419,6 +13738,8 @@ Resources:
 
                 "alluxio.master.journal.exit.on.demotion": "true",
 
+                "alluxio.standby.master.grpc.enabled": "false",
+
                 "alluxio.user.network.streaming.keepalive.time": "30s",
 
                 "alluxio.master.update.check.enabled": "false",
@@ -13483,6 +13804,10 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -13838,10 +14163,6 @@ Resources:
         def own_settings(config):
             return {name: properties.unescape(value).strip() for name, value in config.items() if name.startswith(OWN)}
         EOF
-  NodeScript7K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/folder.py <<'EOF'
 
 
@@ -13993,7 +14314,7 @@ Resources:
         from collections.abc import Iterable, Mapping, Sequence
         from typing import Any
 
-        from starburst_node.constants import MAINTENANCE_USER, NODE_USER
+        from starburst_node.constants import INTERNAL_USER, MAINTENANCE_USER, NODE_USER
         from starburst_node.errors import NodeError
 
         Rules = dict[str, Any]
@@ -14047,10 +14368,15 @@ Resources:
             found = re.fullmatch(rf"{PART}\.{PART}\.{PART}", tables.lower())
             if not found:
                 raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
-            return [
-                literal(part[1:-1].replace('""', '"')) if part[0] == '"' else ANY.join(map(literal, re.split(r"\*+", part)))
-                for part in found.groups()
-            ]
+            catalog, schema, table = found.groups()
+
+            return [_pattern(catalog, ANY), _pattern(schema, ANY), _pattern(table, "[^$]*" if table.strip("*") else ANY)]
+
+
+        def _pattern(part, wildcard):
+            if part[0] == '"':
+                return literal(part[1:-1].replace('""', '"'))
+            return wildcard.join(map(literal, re.split(r"\*+", part)))
 
 
         def check(grants):
@@ -14133,6 +14459,27 @@ Resources:
             return "".join("\t".join(row) + "\n" for row in rows)
 
 
+        def covering_copies(sections):
+
+
+
+
+
+
+            def extended(rule):
+                privileges = [str(one).upper() for one in rule.get("privileges") or ()]
+                if "SELECT" in privileges and not (rule.get("filter") or rule.get("columns")):
+                    return [rule]
+                table = "(?:" + re.sub(r"(?<!\\)\$(?=$|[|)])", "", rule.get("table") or ANY) + ")"
+                where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
+                metadata = {**where, "table": rf"{table}(__dbt_.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
+                return [metadata, {**rule, "table": f"{table}(__dbt_.*)?"}]
+
+            if not sections.get("tables"):
+                return sections
+            return sections | {"tables": [one for rule in sections["tables"] for one in extended(rule)]}
+
+
         def needing_groups(sections):
 
 
@@ -14183,12 +14530,12 @@ Resources:
 
         def _of_node():
 
-            node = {"user": literal(NODE_USER)}
+            node, both = {"user": literal(NODE_USER)}, f"{literal(NODE_USER)}|{literal(INTERNAL_USER)}"
             return {
                 "catalogs": {**node, "allow": "owner"},
-                "queries": {**node, "allow": ["execute"]},
+                "queries": {"user": both, "allow": ["execute", "view"]},
                 "tables": {**node, "catalog": "system", "schema": "runtime", "privileges": ["SELECT"]},
-                "impersonation": {"new_user": NODE_USER, "allow": False},
+                "impersonation": {"new_user": both, "allow": False},
             }
         EOF
         cat >starburst_node/render/groups.py <<'EOF'
@@ -14379,6 +14726,10 @@ Resources:
 
             return CREDENTIALS.sub(r"\1\2***", text)
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/login.py <<'EOF'
 
 
@@ -14391,7 +14742,7 @@ Resources:
         from collections.abc import Mapping
         from functools import lru_cache
 
-        from starburst_node.constants import MAINTENANCE_USER, NODE_USER, SUPERSET_USER
+        from starburst_node.constants import INTERNAL_USER, MAINTENANCE_USER, NODE_USER, SUPERSET_USER
         from starburst_node.errors import NodeError
         from starburst_node.facts import Provider
         from starburst_node.paths import OWN_ETC, TRINO_ETC
@@ -14533,7 +14884,8 @@ Resources:
                 "principal-field": settings.oidc_principal,
                 "scopes": scopes,
             }
-            mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), [NODE_USER, MAINTENANCE_USER, SUPERSET_USER])
+            reserved = (NODE_USER, MAINTENANCE_USER, SUPERSET_USER, INTERNAL_USER)
+            mapping = user_mapping.pattern(chosen.get("user-mapping.pattern", ""), reserved)
             return {
                 **chosen,
                 **{name: properties.escape(text) for name, text in of_inputs.items()},
@@ -14815,10 +15167,6 @@ Resources:
             error = next((line for line in answer.splitlines() if "Error" in line), "no answer")
             return f"{host}: {error[:120]}"
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/pem.py <<'EOF'
 
 
@@ -15356,6 +15704,7 @@ Resources:
                 "http-server.http.port": settings.port,
                 "discovery.uri": f"http://{discovery}:{settings.port}",
                 "internal-communication.shared-secret": shared_secret,
+                **engine.node_properties(),
             }
             if settings.catalog_management == "dynamic":
                 config["catalog.management"] = "dynamic"
@@ -15454,6 +15803,10 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -16055,10 +16408,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/AlluxioRoutes.java <<'EOF'
         import com.amazonaws.AmazonWebServiceRequest;
         import com.amazonaws.Request;
@@ -16610,6 +16959,10 @@ Resources:
         def decommission(address):
             tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/aws.py <<'EOF'
 
 
@@ -17084,10 +17437,6 @@ Resources:
         def _openssl(stdin, *arguments, passphrase= ""):
             return process.run("openssl", *arguments, stdin=stdin, environment={"PASSPHRASE": passphrase})
         EOF
-  NodeScript7N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/disks.py <<'EOF'
 
 
@@ -17745,6 +18094,10 @@ Resources:
                 active == "active", int(shown["NRestarts"]), status, awaits_restart, shown["Result"] == "oom-kill"
             )
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/metadata.py <<'EOF'
 
 
@@ -17783,6 +18136,8 @@ Resources:
 
         import contextlib
         import json
+        import re
+        from collections.abc import Iterable
         from dataclasses import dataclass
         from pathlib import Path
         from typing import Any
@@ -17942,6 +18297,12 @@ Resources:
 
             shown = process.run("ss", "-Htn", f"sport >= :{first_port} and sport <= :{last_port}")
             return any(int(line.split()[2]) > 1 for line in shown.splitlines())
+
+
+        def peers(ports):
+
+            shown = process.run("ss", "-Htn", "state", "established", " or ".join(f"sport = :{port}" for port in ports))
+            return set(re.findall(r"([0-9.]+)\]?:[0-9]+ *$", shown, re.MULTILINE))
 
 
         def refuse(port):
@@ -18196,10 +18557,6 @@ Resources:
                 return ""
             return text if text.isascii() else ""
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/secrets.py <<'EOF'
 
 
@@ -18419,6 +18776,7 @@ Resources:
 
         LOCAL = "127.0.0.1"
         ENDED = ("FINISHED", "FAILED", "CANCELED", "ABORTED")
+        READS = ("SELECT", "DESCRIBE", "EXPLAIN")
         OPEN_STATES = ("QUEUED", "WAITING_FOR_RESOURCES", "DISPATCHING", "PLANNING", "STARTING", "RUNNING", "FINISHING")
         COUNTER = "trino_execution_name_QueryManager_{}Queries"
         WAITING_TASKS = (
@@ -18533,8 +18891,17 @@ Resources:
                 before = self._counters(coordinator) if self.engine.hides_queries else None
                 queries = _running(self._list(coordinator, "query"))
                 at_most = before.running + self._counters(coordinator).submitted - before.submitted if before else 0
-                ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries]
-                return max(ages, default=0) if len(ages) >= at_most else None
+                ages = [_seconds(query["queryStats"]["elapsedTime"]) for query in queries if query["state"] != "FINISHING"]
+                return max(ages, default=0) if len(queries) >= at_most else None
+
+            def readers(self):
+
+                queries = [query for query in _running(self._list(self.address, "query")) if query.get("queryType") in READS]
+                return {query["queryId"]: query["session"].get("remoteUserAddress", "") for query in queries}
+
+            def last_heartbeat(self, query):
+
+                return str(self._list(self.address, f"query/{query}?pruned=true")["queryStats"]["lastHeartbeat"])
 
             def open_queries(self, user):
 
@@ -18843,6 +19210,10 @@ Resources:
             except (NodeError, OSError):
                 return ""
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/waiting.py <<'EOF'
 
 
@@ -19279,10 +19650,6 @@ Resources:
             used = {properties.read(text).get("connector.name", "").strip() for text in texts}
             return [name for name in CONNECTORS if name in used]
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/warm_up/statements.py <<'EOF'
 
 
@@ -19321,6 +19688,52 @@ Resources:
         mkdir starburst_node/watch
         cat >starburst_node/watch/__init__.py <<'EOF'
 
+        EOF
+        cat >starburst_node/watch/abandoned.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import contextlib
+        import time
+
+        from starburst_node.constants import PROXY_FIRST_PORT
+        from starburst_node.settings import CoordinatorSettings
+        from starburst_node.system import launcher, network
+        from starburst_node.system.trino import NO_ANSWER, Counts, Trino
+
+        SILENT_SECONDS = 30
+        POLL_SECONDS = 5
+
+
+        class AbandonedQueries:
+
+
+            def __init__(self, settings, trino):
+                self._trino = trino
+                self._ports = (settings.port, settings.https_port, *range(PROXY_FIRST_PORT, PROXY_FIRST_PORT + 4))
+                is_forwarded = launcher.effective_properties().get("http-server.process-forwarded", "").strip().lower()
+
+                self._sees_clients = not settings.load_balancers and is_forwarded != "true"
+
+                self._silent_since: dict[tuple[str, str], float] = {}
+                self._poll_at = 0.0
+                self._found: dict[Counts, int] = {}
+
+            def among(self, counts):
+
+                if self._sees_clients and counts.running and (now := time.monotonic()) >= self._poll_at:
+                    self._poll_at, self._found = now + POLL_SECONDS, {}
+                    with contextlib.suppress(*NO_ANSWER):
+                        self._found = {counts: min(self._poll(now), counts.running)}
+                return self._found.get(counts, 0)
+
+            def _poll(self, now):
+                connected = network.peers(self._ports)
+                queries = [query for query, client in self._trino.readers().items() if client and client not in connected]
+                heartbeats = [(query, self._trino.last_heartbeat(query)) for query in queries]
+                self._silent_since = {heartbeat: self._silent_since.get(heartbeat, now) for heartbeat in heartbeats}
+                return sum(now - since >= SILENT_SECONDS for since in self._silent_since.values())
         EOF
         cat >starburst_node/watch/access.py <<'EOF'
 
@@ -19679,6 +20092,10 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
+  NodeScript7Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -20188,10 +20605,6 @@ Resources:
                 own_answers = may_serve and self._trino.answers() and proxy.answers(self._slot.address)
                 return failover.Observation(in_metadata, on_interface, active_answers, own_answers)
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/health.py <<'EOF'
 
 
@@ -20305,6 +20718,7 @@ Resources:
         from starburst_node.system import alluxio, files, machine, network, waiting, web
         from starburst_node.system.log import log
         from starburst_node.system.trino import NO_ANSWER, Counts, Trino
+        from starburst_node.watch.abandoned import AbandonedQueries
         from starburst_node.watch.duty import Duty
         from starburst_node.watch.successor import Successor
 
@@ -20390,6 +20804,7 @@ Resources:
                 self._status_folder = status_folder
                 self._left = threading.Event()
                 self.successor = Successor(cluster, trino)
+                self._abandoned = AbandonedQueries(settings, trino)
                 self._bypasses_proxy = settings.has_https and not proxy.serves_https()
                 self._denies_queries = False
                 self.has_moved_address = False
@@ -20413,12 +20828,16 @@ Resources:
             def observe(self):
                 with contextlib.suppress(*NO_ANSWER):
                     counts, now = self._trino.counts(), time.monotonic()
-                    counts = replace(counts, running=counts.running + self.successor.queries_elsewhere)
+                    running = counts.running - self._abandoned.among(counts) + self.successor.queries_elsewhere
+                    counts = replace(counts, running=running)
                     if self.successor.is_pending:
                         self._refused_at = now
                     if (counts != self._counts or self.successor.is_pending) and not self._denies_queries:
                         wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
                         self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
+
+                    if self._settings.spooling and not counts.running and proxy.has_readers():
+                        self._used_at = max(self._used_at, now)
                     if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
                         self._denies_queries, self._used_at = True, now + node_rules.DELAY
                         with tolerated("new queries over HTTPS cannot be refused"):
@@ -20531,7 +20950,10 @@ Resources:
                 if any(entry.is_open() for entry in listed):
                     session = Session(self._queries, self._obstacle, self._lacks_workers)
                     has_guard = self._settings.has_guard("table-folders")
-                    Round(session, listed, self._states, _is_s3_tables, has_folder_guard=has_guard).run()
+                    nested = self._queries.trino.engine.supports("nested-equality-deletes")
+                    Round(
+                        session, listed, self._states, _is_s3_tables, has_folder_guard=has_guard, reads_nested_deletes=nested
+                    ).run()
 
             def _obstacle(self):
                 is_current = self._is_active() and self._listed == self._listed_in_round
@@ -20654,6 +21076,10 @@ Resources:
             with tolerated(f"{service} was not stopped"):
                 machine.stop(service)
         EOF
+  NodeScript7R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/preload.py <<'EOF'
 
 
@@ -20942,10 +21368,6 @@ Resources:
             count = "1 restart" if len(recent) == 1 else f"{len(recent)} restarts"
             return f"{record.last} at {time.strftime('%H:%M', time.gmtime(recent[-1]))} UTC ({count} {WITHIN_AN_HOUR})"
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/run.py <<'EOF'
 
 

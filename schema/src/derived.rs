@@ -391,6 +391,9 @@ derived_parameters! {
     AccessRevision(String, "", ACCESS,
         "A counter that changes with the certificate, users, groups and rules. Coordinators report the revision they \
          have applied in a tag."),
+    RepairRevision(Number, "0", &[],
+        "`0` or `1`. A change makes CloudFormation write the shared IAM policies and the DNS record again, which \
+         restores deleted ones."),
     OptionsRevision(String, "none", OPTIONS,
         "Digest of inputs that may affect no resource. It is only used in the log group's metadata, so that \
          CloudFormation accepts such an update."),

@@ -66,6 +66,7 @@ pub static PLUGIN: &[Permission] = &[
             "cloudformation:DescribeStacks",
             "cloudformation:GetTemplateSummary",
             "cloudformation:ListStacks",
+            "ec2:DescribeAddresses",
             "ec2:DescribeImages",
             "ec2:DescribeInstanceTypeOfferings",
             "ec2:DescribeInstanceTypes",
@@ -144,7 +145,7 @@ pub static PLUGIN: &[Permission] = &[
     ),
     need(
         "Roles",
-        "finding policies that others gave to the nodes' roles",
+        "finding policies that others gave to the nodes' roles, or took from them",
         &["iam:ListAttachedRolePolicies", "iam:ListRolePolicies"],
     ),
     need("Status", "the commands `list` and `status`", &["ec2:DescribeInstances"]),

@@ -6,6 +6,7 @@ pub mod repairs;
 mod resources;
 mod unrevertable;
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context, Result, anyhow, ensure};
@@ -25,6 +26,17 @@ use starburst_tests::support::model_world::{self, Never, Started};
 use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, three_workers};
 use starburst_tests::support::terraform::bench::TerraformBench;
+
+/// A refresh without a change makes six calls, and asks once for the stack's resources, and for each role, secret and
+/// Elastic IP address among them.
+pub fn ensure_cheap_refresh(simulator: &fake::World) -> Result<()> {
+    let for_existence = ["ListStackResources", "ListRolePolicies", "DescribeSecret", "DescribeAddresses"];
+    let calls = simulator.calls().into_iter().map(|call| (call.action, call.params.to_string()));
+    let (lookups, others): (Vec<_>, Vec<_>) = calls.partition(|(action, _)| for_existence.contains(&action.as_str()));
+    ensure!(others.len() <= 6, "{others:?}");
+    ensure!(BTreeSet::from_iter(&lookups).len() == lookups.len(), "{lookups:?}");
+    Ok(())
+}
 
 /// Collects progress messages.
 #[derive(Default)]
@@ -205,17 +217,15 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
     bench.started.simulator.clear_calls();
     let quick = bench.checked(&program())?;
     bench.prior.inputs = quick.clone();
-    let before = bench.started.simulator.calls().len();
     bench.refresh(&quick).await?;
-    let calls = bench.started.simulator.calls().len() - before;
+    let calls = bench.started.simulator.calls().len();
     println!(
         "drift: {right} of {fields} on the right field, {named} of {notes} named in a note, {reverted} reverted, \
          {foreseen} with no node replaced that the preview did not name, refresh without change {calls} calls"
     );
     ensure!(fields >= 25 && right == fields, "{}", wrong.join("\n"));
     ensure!(wrong.is_empty(), "{}", wrong.join("\n"));
-    ensure!(calls <= 6, "{calls} calls");
-    Ok(())
+    ensure_cheap_refresh(&bench.started.simulator)
 }
 
 #[tokio::test]
@@ -314,7 +324,7 @@ async fn deleted_launch_template_version_is_repaired() -> Result<()> {
 }
 
 #[tokio::test]
-async fn both_clients_show_and_revert_the_same_edit_within_six_calls() -> Result<()> {
+async fn both_clients_show_and_revert_the_same_edit_with_few_calls() -> Result<()> {
     let edit = |simulator: &fake::World| {
         let outside = Outside { simulator };
         let by_name = EDITS.iter().find(|edit| edit.name == "type of workers in a launch template version");
@@ -324,8 +334,7 @@ async fn both_clients_show_and_revert_the_same_edit_within_six_calls() -> Result
     let stored = bench.create(&three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
     bench.simulator.clear_calls();
     bench.refresh(&stored).await?.context("it is gone")?;
-    let calls = bench.simulator.calls().len();
-    ensure!(calls <= 6, "a refresh without change makes {calls} calls");
+    ensure_cheap_refresh(&bench.simulator)?;
     edit(&bench.simulator)?;
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
@@ -343,8 +352,7 @@ async fn both_clients_show_and_revert_the_same_edit_within_six_calls() -> Result
     terraform.apply(&config).await?;
     terraform.clear_calls();
     terraform.refresh().await?;
-    let calls = terraform.calls().len();
-    ensure!(calls <= 6, "a refresh without change makes {calls} calls");
+    ensure_cheap_refresh(&terraform.simulator)?;
     edit(&terraform.simulator)?;
     let planned = terraform.plan(&config).await?;
     ensure!(

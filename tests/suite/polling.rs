@@ -108,7 +108,7 @@ async fn waits_stay_in_the_budget_and_their_ends_are_noticed_in_time() -> Result
 }
 
 #[tokio::test]
-async fn a_refresh_without_change_costs_six_calls_at_most() -> Result<()> {
+async fn a_refresh_without_change_costs_ten_calls_at_most() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
     bench.simulator.clear_calls();
@@ -118,8 +118,8 @@ async fn a_refresh_without_change_costs_six_calls_at_most() -> Result<()> {
     terraform.clear_calls();
     terraform.refresh().await?;
     let calls = (bench.simulator.calls().len(), terraform.simulator.calls().len());
-    ensure!(calls.0 <= 6 && calls.1 <= 6, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
-    Ok(())
+    ensure!(calls.0 <= 10 && calls.1 <= 10, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
+    [&bench.simulator, &terraform.simulator].into_iter().try_for_each(|one| crate::drift::ensure_cheap_refresh(one))
 }
 
 /// Cancels an operation while call number `call` is pending, and returns the virtual milliseconds until it stops.

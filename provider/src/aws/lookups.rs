@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use aws_config::SdkConfig;
 use aws_sdk_acm::types::{CertificateExport, CertificateType};
 use aws_sdk_kms::types::KeyManagerType;
-use starburst_core::ports::{CallResult, Certificate, Key, Lookups, NoLookups, RolePolicies};
+use starburst_core::ports::{CallResult, Certificate, Key, Lookups, NoLookups};
 
 use super::call_error::Failures;
 use super::call_log::CallLog;
@@ -138,16 +138,17 @@ impl Lookups for LookupClients {
             .map_err(|error| failures.call("GetPolicy", &error))
     }
 
-    async fn role_policies(&self, name: &str) -> CallResult<RolePolicies> {
-        let Some((sdk, failures)) = self.service("iam") else { return NoLookups.role_policies(name).await };
-        let client = iam(&sdk);
-        let attached =
-            client.list_attached_role_policies().role_name(name).into_paginator().items().send().try_collect().await;
-        let attached = attached.map_err(|error| failures.call("ListAttachedRolePolicies", &error))?;
-        let inline = client.list_role_policies().role_name(name).into_paginator().items().send().try_collect().await;
-        Ok(RolePolicies {
-            attached: attached.into_iter().filter_map(|policy| policy.policy_arn).collect(),
-            inline: inline.map_err(|error| failures.call("ListRolePolicies", &error))?,
-        })
+    async fn attached_policies(&self, role: &str) -> CallResult<Vec<String>> {
+        let Some((sdk, failures)) = self.service("iam") else { return NoLookups.attached_policies(role).await };
+        let pages = iam(&sdk).list_attached_role_policies().role_name(role).into_paginator();
+        let policies = pages.items().send().try_collect().await;
+        let policies = policies.map_err(|error| failures.call("ListAttachedRolePolicies", &error))?;
+        Ok(policies.into_iter().filter_map(|policy| policy.policy_arn).collect())
+    }
+
+    async fn inline_policies(&self, role: &str) -> CallResult<Vec<String>> {
+        let Some((sdk, failures)) = self.service("iam") else { return NoLookups.inline_policies(role).await };
+        let names = iam(&sdk).list_role_policies().role_name(role).into_paginator().items().send().try_collect().await;
+        names.map_err(|error| failures.call("ListRolePolicies", &error))
     }
 }

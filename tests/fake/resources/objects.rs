@@ -93,6 +93,9 @@ fn store(w: &mut State, r: &Request, physical: &str) {
 /// Stores the new properties.
 pub fn update(w: &mut State, r: &Request, old: &Resource) -> Result<Applied, String> {
     let key = (r.kind.clone(), old.physical.clone());
+    if r.kind == "AWS::IAM::Policy" && !w.region(&r.place).objects.contains_key(&key) {
+        store(w, r, &old.physical);
+    }
     if !w.region(&r.place).objects.contains_key(&key) {
         let message = format!("Resource of type '{}' with identifier '{}' was not found.", r.kind, old.physical);
         return Err(handler_error(w, &message, "NotFound"));

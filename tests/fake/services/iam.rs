@@ -35,6 +35,7 @@ pub fn call(w: &mut State, place: &AccountRegion, action: &str, p: &Value) -> An
             Ok(json!({}))
         }
         "DetachRolePolicy" | "DeleteRolePolicy" => {
+            remove_own_policy(w, place, &role, &policy);
             w.region(place).outside_policies.entry(role).or_default().remove(&policy);
             Ok(json!({}))
         }
@@ -43,6 +44,18 @@ pub fn call(w: &mut State, place: &AccountRegion, action: &str, p: &Value) -> An
             "InvalidAction",
             format!("Could not find operation {action} for version 2010-05-08"),
         )),
+    }
+}
+
+/// Takes an inline policy of its stack from a role.
+fn remove_own_policy(w: &mut State, place: &AccountRegion, role: &str, name: &str) {
+    for ((kind, physical), object) in &mut w.region(place).objects {
+        if kind == ROLE && physical == role {
+            let policies = object.properties.get_mut("Policies").and_then(Value::as_array_mut);
+            policies.into_iter().for_each(|all| all.retain(|policy| policy["PolicyName"] != name));
+        } else if kind == "AWS::IAM::Policy" && object.properties["PolicyName"] == name {
+            object.properties["Roles"].as_array_mut().into_iter().for_each(|all| all.retain(|one| one != role));
+        }
     }
 }
 

@@ -1,8 +1,8 @@
 //! Repairs that are stopped, fail or meet other changes, in both front ends.
 
 use anyhow::{Context, Result, ensure};
-use fake_aws::NodeFate;
-use serde_json::json;
+use fake_aws::{NodeFate, seed};
+use serde_json::{Value as Json, json};
 use starburst_tests::support::deployment::outcome::{Inventory, apply_as_previewed};
 use starburst_tests::support::deployment::{Deployment, Output, Program, Tool};
 use starburst_tests::support::outside::Outside;
@@ -32,6 +32,13 @@ pub fn warnings(client: &mut dyn Deployment, program: &Program) -> Result<Output
     Ok(Output { text: refresh.text + &preview.text, ..preview })
 }
 
+/// Expects a lost resource to fail the preview. Returns the messages of the refresh and the preview.
+fn loss(client: &mut dyn Deployment, program: &Program) -> Result<Output> {
+    let refresh = client.refresh(program)?.success()?;
+    let preview = client.preview(program)?.refused("SB4011")?;
+    Ok(Output { text: refresh.text + &preview.text, ..preview })
+}
+
 fn workers(outside: &Outside<'_>) -> usize {
     Inventory::of(outside.simulator).nodes.get("Workers").map_or(0, |nodes| nodes.len())
 }
@@ -50,12 +57,80 @@ fn all_groups_come_back() -> Result<()> {
 }
 
 #[test]
-fn a_deleted_group_gets_new_settings_after_its_repair() -> Result<()> {
-    let changed = Program::default().with("presto.workerProperties", json!({ "task.concurrency": "8" }));
-    with_cluster(&Program::default(), |client, outside| {
-        outside.delete("Workers")?;
-        repair(client, &changed)?.shows("first comes back with its old script and settings").map(drop)
+fn a_deleted_group_never_runs_the_old_script() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let with_script = |program: &Program, name: &str| -> Result<Program> {
+        let file = folder.path().join(name);
+        std::fs::write(&file, format!("echo {name}\n"))?;
+        Ok(program.with("stack.assetBucket", seed::BUCKET).with("presto.bootstrapScript", json!(file)))
+    };
+    for (group, strategy) in [("Workers", "rolling"), ("Coordinators", "rolling"), ("Workers", "blueGreen")] {
+        let usual = Program::default().with("ec2.rollingUpdate.strategy", strategy);
+        let (old, new) = (with_script(&usual, "old.sh")?, with_script(&usual, "new.sh")?);
+        with_cluster(&old, |client, outside| {
+            outside.delete(group)?;
+            outside.simulator.clear_calls();
+            repair(client, &new.with("ec2.workerCount", 3))?.shows("comes back with the new script")?;
+            let script = |parameters: &Json| {
+                let mut all = parameters.as_array().into_iter().flatten();
+                all.find(|one| one["ParameterKey"] == "BootstrapScriptURI").map(|one| one["ParameterValue"].clone())
+            };
+            let mut calls = outside.simulator.calls().into_iter();
+            let of_repair = calls.find(|call| call.action == "CreateChangeSet").context("no change set")?;
+            let stacks = outside.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK }))?;
+            assert_eq!(script(&of_repair.params["Parameters"]), script(&stacks["Stacks"][0]["Parameters"]));
+            ensure!(workers(outside) == 3);
+            Ok(())
+        })?;
+    }
+    Ok(())
+}
+
+#[test]
+fn an_inline_policy_comes_back_to_the_role_that_lost_it() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        let role = outside.physical("WorkerRole")?;
+        let policies = || outside.call("iam", "ListRolePolicies", json!({ "RoleName": role }));
+        let (before, nodes) = (policies()?, Inventory::of(outside.simulator).nodes);
+        for name in ["table-users", "every-node", "trino-nodes", "worker"] {
+            outside.call("iam", "DeleteRolePolicy", json!({ "RoleName": role, "PolicyName": name }))?;
+            repair(client, &program)?.shows(&format!("the inline policy {name} was removed from WorkerRole"))?;
+            assert_eq!(policies()?, before);
+            warnings(client, &program)?.lacks("was removed")?;
+        }
+        assert_eq!(Inventory::of(outside.simulator).nodes, nodes);
+        Ok(())
     })
+}
+
+#[test]
+fn no_apply_succeeds_without_a_generated_secret() -> Result<()> {
+    let program = Program::default().with("stack.terminationProtection", true);
+    with_cluster(&program, |client, outside| {
+        outside.delete("SharedSecret")?;
+        client.apply(&program.with("monitoring.logRetentionDays", 14))?.refused("SB4011")?;
+        client.refresh(&program)?.success()?;
+        client.apply(&program)?.refused("SB4011")?.shows("aws secretsmanager restore-secret")?;
+        let unprotected = program.with("stack.terminationProtection", false);
+        client.apply(&unprotected)?.success()?;
+        client.destroy(&unprotected)?.success().map(drop)
+    })
+}
+
+#[test]
+fn new_nodes_revert_no_instance_type_unannounced() -> Result<()> {
+    for strategy in ["rolling", "blueGreen"] {
+        let program = Program::default().with("ec2.rollingUpdate.strategy", strategy);
+        let changed = program.with("presto.properties", json!({ "query.max-length": "2000000" }));
+        let changed = changed.with("ec2.coordinatorInstanceType", "m5.xlarge");
+        with_cluster(&program, |client, outside| {
+            outside.stack(&[("WorkersInstanceType", "m5.xlarge")], json!({}))?;
+            client.apply(&changed)?.refused("SB3019")?.shows("revert an outside change of")?;
+            repair(client, &changed)?.shows("ec2.workerInstanceType").map(drop)
+        })?;
+    }
+    Ok(())
 }
 
 #[test]
@@ -72,7 +147,7 @@ fn the_preview_includes_drift_that_quick_does_not_find() -> Result<()> {
 #[test]
 fn a_repair_does_no_more_than_its_preview() -> Result<()> {
     let program = Program::default();
-    for (first, second) in [("Workers", "Journal1"), ("", "SharedSecret"), ("", "LogGroup")] {
+    for (first, second) in [("Workers", "Journal1"), ("", "WorkerRole"), ("", "LogGroup")] {
         with_cluster(&program, |client, outside| {
             if first.is_empty() { outside.open_all_ports("SecurityGroup") } else { outside.delete(first) }?;
             client.refresh(&program)?.success()?;
@@ -93,7 +168,7 @@ fn a_lost_volume_stops_the_repair_until_it_is_removed() -> Result<()> {
     with_cluster(&program, |client, outside| {
         outside.delete("SupersetVolume")?;
         outside.open_all_ports("SecurityGroup")?;
-        warnings(client, &program)?.shows("set superset.enabled to `false`")?.shows("revoke-security-group-ingress")?;
+        loss(client, &program)?.shows("set superset.enabled to `false`")?.shows("revoke-security-group-ingress")?;
         client.apply(&program.with("ec2.workerCount", 3))?.refused("SB4011")?;
         client.apply(&program.with("superset.enabled", false))?.success()?;
         ensure!(!repair(client, &program)?.text.contains("SB4011") && !outside.has_open_ports("SecurityGroup")?);
@@ -297,7 +372,7 @@ fn a_recovery_does_not_touch_a_deleted_group() -> Result<()> {
     with_cluster(&program, |client, outside| {
         outside.delete("SupersetPassword")?;
         outside.delete("Workers")?;
-        warnings(client, &program)?.shows("aws secretsmanager restore-secret")?;
+        loss(client, &program)?.shows("aws secretsmanager restore-secret")?;
         client.apply(&Program::default().with("ec2.workerCount", 3))?.refused("SB4010")?;
         client.apply(&Program::default())?.success()?;
         repair(client, &program)?;

@@ -108,7 +108,8 @@ fn edit(outside: &Outside<'_>, id: &str, kind: &str) -> Result<()> {
         "Dashboard" => ("DashboardBody", json!("{}")),
         "LogGroup" => ("RetentionInDays", json!(1)),
         "Role" => ("AssumeRolePolicyDocument", json!({ "Statement": [] })),
-        "Policy" | "InstanceProfile" => ("Roles", json!([])),
+        "Policy" => ("PolicyDocument", json!({ "Statement": [] })),
+        "InstanceProfile" => ("Roles", json!([])),
         "LifecyclePolicy" => ("State", json!("DISABLED")),
         "ScalingPolicy" => ("StepAdjustments", json!([])),
         "ScheduledAction" => ("Recurrence", json!("0 0 2 7 *")),
@@ -131,11 +132,12 @@ fn outcome(client: &mut dyn Deployment, quick: &Program) -> Result<String> {
     let full = quick.with("stack.driftDetection", "full");
     for (depth, program) in [("quick", quick), ("full", &full)] {
         client.refresh(program)?.success()?;
-        let preview = client.preview(program)?.success()?;
+        let preview = client.preview(program)?;
         if preview.text.contains("SB4011") {
-            ensure!(!preview.has_changes, "{}", preview.text);
+            preview.refused("SB4011")?;
             return Ok(format!("{depth}, stops the repair"));
         }
+        let preview = preview.success()?;
         if preview.has_changes {
             apply_as_previewed(client, program)?.success()?;
             let left = warnings(client, program)?.text;

@@ -45,6 +45,8 @@ pub enum Feature {
     Guards,
     /// Glue is read-only, grants limit locations, databases are verified, Superset has TLS, and volumes have snapshots.
     ClosedDefaults,
+    /// A parameter makes CloudFormation write the separate IAM policies and the DNS record again.
+    Rewrites,
 }
 
 impl Feature {
@@ -66,7 +68,7 @@ impl Feature {
             | Self::PrestoHiveDefaults
             | Self::ConditionalGlueCommits
             | Self::AnyPublicInterface => 6,
-            Self::Guards | Self::ClosedDefaults => 7,
+            Self::Guards | Self::ClosedDefaults | Self::Rewrites => 7,
         }
     }
 

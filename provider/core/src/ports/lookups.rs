@@ -26,15 +26,6 @@ pub struct Key {
     pub is_aws_managed: bool,
 }
 
-/// The policies of an IAM role.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct RolePolicies {
-    /// ARNs of the managed policies.
-    pub attached: Vec<String>,
-    /// Names of the inline policies.
-    pub inline: Vec<String>,
-}
-
 /// Certificate Manager, Route 53, KMS and IAM. A missing resource is [`super::CallErrorKind::NotFound`].
 #[async_trait]
 pub trait Lookups: Send + Sync {
@@ -62,9 +53,13 @@ pub trait Lookups: Send + Sync {
     async fn managed_policy(&self, _arn: &str) -> CallResult<()> {
         unsupported("iam:GetPolicy")
     }
-    /// Lists the policies of a role.
-    async fn role_policies(&self, _name: &str) -> CallResult<RolePolicies> {
+    /// Returns the ARNs of a role's managed policies.
+    async fn attached_policies(&self, _role: &str) -> CallResult<Vec<String>> {
         unsupported("iam:ListAttachedRolePolicies")
+    }
+    /// Returns the names of a role's inline policies.
+    async fn inline_policies(&self, _role: &str) -> CallResult<Vec<String>> {
+        unsupported("iam:ListRolePolicies")
     }
 }
 

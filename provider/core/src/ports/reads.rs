@@ -334,6 +334,10 @@ pub trait Compute: Send + Sync {
     async fn interface_with(&self, _stack_id: &str, _address: &str) -> CallResult<Option<String>> {
         unsupported("ec2:DescribeNetworkInterfaces")
     }
+    /// Returns whether the account has this Elastic IP address.
+    async fn has_elastic_ip(&self, _address: &str) -> CallResult<bool> {
+        unsupported("ec2:DescribeAddresses")
+    }
     /// Returns the CIDR blocks of a customer-managed prefix list.
     async fn prefix_list(&self, _id: &str) -> CallResult<Vec<String>> {
         unsupported("ec2:GetManagedPrefixListEntries")

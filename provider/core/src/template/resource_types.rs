@@ -7,6 +7,7 @@ pub const GROUP: &str = "AWS::AutoScaling::AutoScalingGroup";
 pub const LAUNCH_TEMPLATE: &str = "AWS::EC2::LaunchTemplate";
 pub const LAUNCH_CONFIGURATION: &str = "AWS::AutoScaling::LaunchConfiguration";
 pub const VPC_ENDPOINT: &str = "AWS::EC2::VPCEndpoint";
+pub const SECRET: &str = "AWS::SecretsManager::Secret";
 pub const NESTED_STACK: &str = "AWS::CloudFormation::Stack";
 
 /// A change of these properties of a group starts a rolling update. Source: CloudFormation User Guide, UpdatePolicy.

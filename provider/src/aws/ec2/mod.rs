@@ -242,6 +242,11 @@ impl Compute for Ec2Client {
         Ok(found.network_interfaces.into_iter().flatten().find_map(|interface| interface.network_interface_id))
     }
 
+    async fn has_elastic_ip(&self, address: &str) -> CallResult<bool> {
+        let response = self.client.describe_addresses().filters(only("public-ip", address)).send().await;
+        Ok(!self.call_result("DescribeAddresses", response)?.addresses().is_empty())
+    }
+
     async fn prefix_list(&self, id: &str) -> CallResult<Vec<String>> {
         let pages = self.client.get_managed_prefix_list_entries().prefix_list_id(id).into_paginator();
         let entries = self.call_result("GetManagedPrefixListEntries", pages.items().send().try_collect().await)?;

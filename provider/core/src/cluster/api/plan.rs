@@ -106,6 +106,8 @@ pub enum Pending {
     OtherGeneration,
     /// Resources or uploads were changed or deleted. The update repairs them.
     Drift,
+    /// A shared IAM policy or the DNS record was deleted. The update writes them again.
+    Rewrite,
 }
 
 impl Pending {
@@ -117,7 +119,7 @@ impl Pending {
             Self::CatalogList | Self::RefusedCatalog => "catalogs",
             Self::Isolation => "network",
             Self::OtherGeneration => "ec2",
-            Self::Drift => "stack",
+            Self::Drift | Self::Rewrite => "stack",
         }
     }
 }
@@ -238,8 +240,9 @@ impl Plan {
     /// Like [`Self::touches_stack`], without the repair of drift.
     #[must_use]
     pub fn changes_parameters(&self) -> bool {
-        let sends =
-            |pending: &Pending| matches!(pending, Pending::AccessList | Pending::CatalogList | Pending::Isolation);
+        let sends = |pending: &Pending| {
+            matches!(pending, Pending::AccessList | Pending::CatalogList | Pending::Isolation | Pending::Rewrite)
+        };
         self.changes_stack_inputs() || self.pending.iter().any(sends)
     }
     /// Returns whether a change of any input reaches the stack.

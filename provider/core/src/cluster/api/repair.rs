@@ -16,6 +16,9 @@ pub struct Repair {
     pub declined: BTreeSet<String>,
     /// Whether the repair removes rules that were added to a security group.
     pub removes_rules: bool,
+    /// Whether the update must write the separate IAM policies and the DNS record again.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub needs_rewrite: bool,
     /// Logical IDs of the deleted resources that the repair recreates.
     pub deleted: BTreeSet<String>,
     /// Logical IDs of the groups whose nodes it replaces.

@@ -1,5 +1,7 @@
 //! Recreates deleted resources. That comes before the update, which would fail on them.
 
+use std::collections::BTreeMap;
+
 use starburst_schema::fields::ec2;
 use starburst_schema::node_groups::NodeGroup;
 use starburst_schema::{DerivedParameter as Parameter, Effect, FIELDS, NODE_GROUPS};
@@ -11,13 +13,17 @@ use crate::cluster::api::{Context, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::live::interruption::{interrupted, unless_cancelled};
 use crate::cluster::observe::read::existing_stack;
-use crate::cluster::plan::{repair, rolls};
-use crate::cluster::request::{builder, deployed};
+use crate::cluster::plan::{plan, repair, rolls};
+use crate::cluster::request::builder::{self, RequestBuilder};
+use crate::cluster::request::deployed;
 use crate::failure::Failure;
 use crate::ports::{OnFailure, ParameterValue, Ports, Stack, StackRequest, until_cancelled};
 use crate::stack::status::StackStatus;
 use crate::stack::{self, ChangeSetUse, Goal, OnConflict, Operation, StopWhenReady};
+use crate::template::{COORDINATORS, WORKERS};
 use crate::time::Timestamp;
+
+const QUERY_GROUPS: [&str; 2] = [COORDINATORS, WORKERS];
 
 /// Returns the repaired cluster with its new outputs, if the last refresh found deleted resources.
 ///
@@ -34,25 +40,56 @@ pub async fn run(
         return Ok(None);
     }
     let Context { ports, requester, timeout, .. } = context;
-    let Checked { request, versions, .. } =
+    let Checked { request, versions, facts, .. } =
         unless_cancelled(ports, checked(context, prior, inputs, plan.clone())).await?;
+    let builder = RequestBuilder { context, prior: Some(prior), inputs, plan, facts: &facts, scaled: None };
+    let configuration = unless_cancelled(ports, new_configuration(builder, prior)).await?;
     let main =
         operation(requester, inputs, Goal::Update, Some(prior), Some(request), timeout.unwrap_or(DEFAULT_TIMEOUT));
     // The old stack policy may forbid the repair.
     let undo_log = UndoLog::prepare(ports, prior, inputs, None, versions).await?;
-    let repaired = until_cancelled(ports, revert_all(ports, prior, inputs, &main, deadline)).await;
+    let repaired = until_cancelled(ports, revert_all(ports, prior, inputs, &main, configuration, deadline)).await;
     undo_log.undo(End::NotStarted).await;
     repaired
         .ok_or_else(|| interrupted("the run was cancelled while drift was repaired; the next run continues"))?
         .map(Some)
 }
 
-/// Reverts all drift with the stack's own values. `main` is the update that follows.
+/// Returns the parameters of an update that changes only the script, folders and properties, if coordinators or workers
+/// were deleted. The cluster is down then, so the other group may as well be replaced at once.
+async fn new_configuration(update: RequestBuilder<'_>, prior: &Prior) -> Result<BTreeMap<String, String>, Failure> {
+    let is_down = QUERY_GROUPS.iter().any(|id| prior.private_state.repair.deleted.contains(*id));
+    if !is_down || !repair::brings_configuration(update.plan) {
+        return Ok(BTreeMap::new());
+    }
+    let mut inputs = prior.inputs.clone();
+    for field in repair::CONFIGURATION {
+        inputs.set(field, update.inputs.written(field).clone());
+    }
+    let plan = plan(Some(prior), &inputs);
+    let (request, _) = RequestBuilder { inputs: &inputs, plan: &plan, ..update }.draft().await?;
+    let own = repair::CONFIGURATION.iter().filter_map(|field| Some(field.parameter?.name));
+    let names = own.chain([Parameter::CoordinatorReads.name(), Parameter::WorkerReads.name()]);
+    Ok(texts(&request, names))
+}
+
+/// Returns the values of these parameters. A request leaves out the empty ones.
+fn texts<'a>(request: &StackRequest, names: impl Iterator<Item = &'a str>) -> BTreeMap<String, String> {
+    let text = |name: &str| match request.parameters.get(name) {
+        Some(ParameterValue::Text(text)) => Some((name.to_owned(), text.clone())),
+        Some(_) => None,
+        None => Some((name.to_owned(), String::new())),
+    };
+    names.filter_map(text).collect()
+}
+
+/// Reverts all drift with the stack's own values, except for `configuration`. `main` is the update that follows.
 async fn revert_all(
     ports: Ports<'_>,
     prior: &Prior,
     inputs: &Inputs,
     main: &Operation,
+    configuration: BTreeMap<String, String>,
     deadline: Option<Timestamp>,
 ) -> Result<Prior, Failure> {
     let Some(sent) = main.request.clone() else { return Ok(prior.clone()) };
@@ -70,6 +107,10 @@ async fn revert_all(
     changed.extend(early);
     changed.extend(live_values::parameters(ports, prior, &stack).await?);
     let mut state = prior.private_state.clone();
+    if !configuration.is_empty() {
+        state.repair.replaced_groups.extend(QUERY_GROUPS.map(str::to_owned));
+    }
+    changed.extend(configuration);
     // In the oldest templates, the launch templates share the volumes' key. The upgrade has announced new nodes.
     if ec2::KMS_KEY_ID.parameter.is_some_and(|key| changed.contains_key(key.name)) {
         state.repair.replaced_groups.extend(NODE_GROUPS.iter().map(|group| group.logical_id.to_owned()));

@@ -17,6 +17,7 @@
 mod attached_policies;
 mod blockers;
 pub(super) mod comparison;
+mod deleted_secrets;
 mod files;
 mod launches;
 mod old_cluster;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use super::comparison::{Comparison, Findings};
-use super::{launches, refuse, shortened, unplanned};
+use super::{deleted_secrets, launches, refuse, shortened, unplanned};
 use crate::cluster::api::{Plan, Prior};
 use crate::cluster::custom_template::{CustomTemplate, Source};
 use crate::cluster::inputs::marks;
@@ -40,6 +40,7 @@ pub async fn admit(update: RequestBuilder<'_>, live: &LiveStack, request: &Stack
     let secrets = [marks::secret_texts(&prior.inputs), marks::secret_texts(inputs)].concat();
     unplanned::check(&comparison, &secrets, &mut findings)?;
     shortened::check(&comparison, &mut findings);
+    deleted_secrets::check(context.ports, &comparison, &mut findings).await?;
     launches::check(context, facts, &comparison, &mut findings).await?;
     findings.violations = marks::without(&secrets, findings.violations);
     refuse(findings.violations.clone())?;

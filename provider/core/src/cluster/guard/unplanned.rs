@@ -38,10 +38,11 @@ pub fn check(comparison: &Comparison<'_>, secrets: &[String], findings: &mut Fin
         remove_planned_of_custom(comparison, &mut rest, findings);
     } else {
         remove_planned_of_bundled(comparison, &mut rest);
-        findings.notes.add(NoteTopic::Drift, added_workers(comparison));
+        findings
+            .notes
+            .add(NoteTopic::Drift, added_workers(comparison).into_iter().chain(reverted_versions(comparison)));
     }
-    let mut effects =
-        Vec::from_iter(incompatible_nodes(comparison).into_iter().chain(of_nodes(&rest)).chain(lost(&rest)));
+    let mut effects = Vec::from_iter(reverted_inputs(comparison).into_iter().chain(of_nodes(&rest)).chain(lost(&rest)));
     effects.iter_mut().for_each(|effect| effect.hide(secrets));
     let state = &prior.private_state;
     if effects.is_empty() {
@@ -105,20 +106,42 @@ fn remove_planned_of_custom(comparison: &Comparison<'_>, rest: &mut Impact, find
     findings.notes.add(Harm::LostData, lost(&planned).map(announcement));
 }
 
-/// Finds the outside changes that only a restart can revert. A planned rolling update does not cover them.
-fn incompatible_nodes(comparison: &Comparison<'_>) -> Option<Message> {
+/// Finds the outside changes that new nodes would revert. That their group is replaced anyway does not announce it.
+fn reverted_inputs(comparison: &Comparison<'_>) -> Vec<Message> {
     let Comparison { prior, plan, live, .. } = *comparison;
     if plan.template.is_custom() || prior.private_state.last_update == live.stack.updated {
-        return None;
+        return Vec::new();
     }
     let stored = predicted_stack(&prior.inputs, prior.private_state.derived.clone(), "", &comparison.region);
     let is_changed = |name| stored.parameters.get(name).is_some_and(|old| live.stack.parameters.get(name) != Some(old));
-    let fields = outdated_inputs(comparison).into_iter().filter(|field| {
-        (field.effect == Effect::Restart || field.path == ec2::HA_COORDINATOR_COUNT.path)
-            && field.parameter.is_some_and(|parameter| is_changed(parameter.name))
-    });
-    let paths = Vec::from_iter(fields.map(Path::from));
-    (!paths.is_empty()).then(|| Message::new("start nodes that do not match the running ones in ").paths(&paths))
+    let mut fields = outdated_inputs(comparison);
+    fields.retain(|field| field.parameter.is_some_and(|parameter| is_changed(parameter.name)));
+    let effect = |text: &str, has_it: &dyn Fn(&Field) -> bool| {
+        let paths = Vec::from_iter(fields.iter().copied().filter(|field| has_it(field)).map(Path::from));
+        (!paths.is_empty()).then(|| Message::new(text).paths(&paths))
+    };
+    let needs_restart = |field: &Field| field.effect == Effect::Restart || field.path == ec2::HA_COORDINATOR_COUNT.path;
+    let is_on_new_nodes = |field: &Field| match field.effect {
+        Effect::Roll(roles) => !needs_restart(field) && roles.iter().any(|role| plan.replaces(*role)),
+        _ => false,
+    };
+    let restart = effect("start nodes that do not match the running ones in ", &needs_restart);
+    restart.into_iter().chain(effect("revert an outside change of ", &is_on_new_nodes)).collect()
+}
+
+/// Announces that new nodes do not keep a launch template version which was given to their group since the last refresh.
+fn reverted_versions<'a>(comparison: &'a Comparison<'_>) -> impl Iterator<Item = Message> + 'a {
+    let Comparison { prior, live, .. } = *comparison;
+    let state = &prior.private_state;
+    comparison.impact.replaced.keys().filter_map(move |id| {
+        let (own, version) = (state.versions.get(id)?, &live.group(id)?.launch_template_version);
+        let is_new = own != version && state.last_update == live.stack.updated && !state.drifted.contains(id);
+        is_new.then(|| {
+            let note =
+                format!("{id} was given version {version} of its launch template, which the new nodes do not use");
+            Message::new(note + "; to see what it changes, run ").command(Advice::Refresh)
+        })
+    })
 }
 
 /// Announces the removal of workers that were added to the group itself since the last refresh.

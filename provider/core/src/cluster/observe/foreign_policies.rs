@@ -1,6 +1,6 @@
 //! Finds the policies that others have given to the roles of a stack with the bundled template.
 
-use futures_util::future::join_all;
+use futures_util::future::{join_all, try_join};
 use starburst_schema::fields::ec2;
 
 use crate::cluster::inputs::parameters::inputs_of;
@@ -33,14 +33,16 @@ pub async fn find(ports: Ports<'_>, stack_id: &str, resources: &[StackResource])
     let roles = resources.iter().filter(|one| one.resource_type == "AWS::IAM::Role");
     let names = Vec::from_iter(roles.map(|role| &role.physical_id).filter(|name| !name.is_empty()));
     let (mut attached, mut found) = (Vec::new(), Vec::new());
-    for (role, read) in names.iter().zip(join_all(names.iter().map(|name| ports.lookups.role_policies(name))).await) {
-        let policies = match read {
+    let reads =
+        names.iter().map(|name| try_join(ports.lookups.attached_policies(name), ports.lookups.inline_policies(name)));
+    for (role, read) in names.iter().zip(join_all(reads).await) {
+        let (managed, inline) = match read {
             Err(error) if error.kind == CallErrorKind::NotFound => continue,
             read => read?,
         };
-        let foreign = policies.attached.into_iter().filter(|arn| resources.iter().all(|one| one.physical_id != *arn));
+        let foreign = managed.into_iter().filter(|arn| resources.iter().all(|one| one.physical_id != *arn));
         attached.extend(foreign.map(|name| Policy { role: (*role).clone(), name, is_managed: true }));
-        let inline = policies.inline.into_iter().filter(|name| !is_in_template(name));
+        let inline = inline.into_iter().filter(|name| !is_in_template(name));
         found.extend(inline.map(|name| Policy { role: (*role).clone(), name, is_managed: false }));
     }
     // After a failed or interrupted update, the state may not list what the stack has.

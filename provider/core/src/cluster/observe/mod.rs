@@ -4,6 +4,7 @@ mod adopt;
 pub(crate) mod coordinator_endpoint;
 pub(crate) mod coordinators;
 pub(crate) mod drift;
+pub(crate) mod existence;
 pub(crate) mod facts;
 pub(crate) mod foreign_policies;
 pub(crate) mod list_objects;

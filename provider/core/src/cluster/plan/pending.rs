@@ -14,6 +14,7 @@ use crate::cluster::inputs::diagnosis::with_path;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::long_lists;
 use crate::failure::{Message, Violation};
+use crate::old_stacks::features::Feature;
 use crate::path::Path;
 use crate::template::{ACCESS_LIST, CATALOG_LIST};
 
@@ -21,6 +22,7 @@ use crate::template::{ACCESS_LIST, CATALOG_LIST};
 pub fn reasons(state: &ClusterState, inputs: &Inputs, changes: &[Change]) -> BTreeSet<Pending> {
     // The ports are closed in a separate update, after any other changes.
     let is_alone = changes.iter().all(|change| change.effect == Effect::Operational);
+    let rewrites = Feature::Rewrites.is_in(state.template_version) && state.repair.lost.is_empty();
     let all = [
         (
             Pending::AccessList,
@@ -31,6 +33,7 @@ pub fn reasons(state: &ClusterState, inputs: &Inputs, changes: &[Change]) -> BTr
         (Pending::RefusedCatalog, !state.refused_catalogs.is_empty()),
         (Pending::OtherGeneration, state.has_other_generation),
         (Pending::Isolation, isolation::is_pending(state) && is_alone),
+        (Pending::Rewrite, state.repair.needs_rewrite && rewrites && repair::is_enabled(inputs)),
         (Pending::Drift, !state.repair.pending.is_empty() && repair::is_enabled(inputs)),
     ];
     all.into_iter().filter_map(|(pending, is_due)| is_due.then_some(pending)).collect()

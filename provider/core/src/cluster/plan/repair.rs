@@ -1,15 +1,15 @@
 //! What the preview says about the repair of drift, and about deleted resources that stop it.
 
 use starburst_schema::codes::stack::RESOURCE_LOST;
-use starburst_schema::fields::{ec2, network, stack};
+use starburst_schema::fields::{ec2, network, presto, settings, stack};
 use starburst_schema::{Effect, Field, NODE_GROUPS};
 
 use super::{notes, rolls};
 use crate::cluster::api::repair::Repair;
-use crate::cluster::api::{Harm, NoteTopic, Notes, Plan, Prior, Roll, TemplateChange};
+use crate::cluster::api::{Change, Harm, NoteTopic, Notes, Plan, Prior, Roll, TemplateChange};
 use crate::cluster::inputs::data_volumes::DATA_VOLUMES;
 use crate::cluster::inputs::effective::Inputs;
-use crate::failure::{Advice, Message, Violation};
+use crate::failure::{Advice, Message, Severity, Violation};
 use crate::path::Path;
 
 /// Returns whether an update repairs the drift that the last refresh found.
@@ -25,6 +25,25 @@ pub fn planned<'a>(prior: &'a Prior, inputs: &Inputs, plan: &Plan) -> Option<&'a
     (is_update && is_enabled(inputs)).then_some(&prior.private_state.repair)
 }
 
+/// The inputs that a deleted group of coordinators or workers gets at once. The old ones may be why it was deleted.
+pub static CONFIGURATION: [&Field; 9] = [
+    &presto::BOOTSTRAP_SCRIPT,
+    &presto::BOOTSTRAP_SCRIPT_SHA256,
+    &presto::COORDINATOR_CONFIGURATION,
+    &presto::COORDINATOR_CONFIGURATION_SHA256,
+    &presto::WORKER_CONFIGURATION,
+    &presto::WORKER_CONFIGURATION_SHA256,
+    &settings::PROPERTIES,
+    &settings::COORDINATOR_PROPERTIES,
+    &settings::WORKER_PROPERTIES,
+];
+
+/// Returns whether an update changes the [`CONFIGURATION`], and the stack's template and release can take the new one.
+#[must_use]
+pub fn brings_configuration(plan: &Plan) -> bool {
+    plan.changes_any(&CONFIGURATION) && !plan.changes_engine && plan.template.other_version().is_none()
+}
+
 /// Adds the repair's rolling updates, notes and unknown outputs to a plan.
 pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
     let Some(repair) = planned(prior, inputs, plan) else { return };
@@ -36,7 +55,11 @@ pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
     added.append(notes::of_rolls(prior, inputs, plan, &plan.repair_rolls));
     let recreated = NODE_GROUPS.iter().filter(|group| repair.deleted.contains(group.logical_id));
     if recreated.map(|group| group.role).any(|role| plan.replaces(role)) {
-        let note = "a deleted group first comes back with its old script and settings, and gets the changes afterwards";
+        let note = if brings_configuration(plan) {
+            "a deleted group comes back with the new script, folders and properties, and gets other changes afterwards"
+        } else {
+            "a deleted group first comes back with its old release and settings, and gets the changes afterwards"
+        };
         added.add(NoteTopic::Drift, [Message::new(note)]);
     }
     if repair.removes_rules {
@@ -61,20 +84,33 @@ fn rolls_of(repair: &Repair, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec
 }
 
 /// Reports each resource that stops the repair. An update would fail on it, or replace nodes with ones that cannot
-/// boot, so only an update that removes such a resource from the stack is allowed.
+/// boot, and an empty plan would hide that. So the only allowed updates remove such a resource from the stack, or
+/// change no more than how the provider operates, as a destroy may need.
 #[must_use]
 pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let lost = prior.private_state.repair.lost.iter().filter(|_| is_enabled(inputs));
     let recovers = lost.clone().any(|(id, _)| switch(prior, id).is_some_and(|(field, _)| plan.touches(field)));
-    let violation = if plan.changes_stack_inputs() && !recovers { Violation::error } else { Violation::warning };
-    let each = lost.map(|(id, physical)| {
-        let message = format!(
-            "{id} ({physical}) was deleted, and a new one would be empty or different, so the stack cannot be repaired \
-             or updated"
-        );
-        violation(&RESOURCE_LOST, Path::root(), Message::new(message), recovery_steps(prior, id, physical))
-    });
-    each.collect()
+    let prepares_destroy = |change: &Change| {
+        change.effect == Effect::Operational || change.path == Path::from(&stack::TERMINATION_PROTECTION)
+    };
+    let is_allowed = recovers || !plan.changes.is_empty() && plan.changes.iter().all(prepares_destroy);
+    let severity = if is_allowed { Severity::Warning } else { Severity::Error };
+    lost.map(|(id, physical)| Violation { severity, ..loss(prior, id, physical) }).collect()
+}
+
+/// Returns the error for a deleted resource that cannot be recreated.
+#[must_use]
+pub fn loss(prior: &Prior, logical_id: &str, physical_id: &str) -> Violation {
+    let message = format!(
+        "{logical_id} ({physical_id}) was deleted, and a new one would be empty or different, so the stack cannot be \
+         repaired or updated"
+    );
+    Violation::error(
+        &RESOURCE_LOST,
+        Path::root(),
+        Message::new(message),
+        recovery_steps(prior, logical_id, physical_id),
+    )
 }
 
 /// Returns whether an update changes the stack only to remove lost resources.

@@ -144,11 +144,12 @@ impl DeriveContext<'_> {
         }
     }
 
-    /// Returns whether a parameter must change so that CloudFormation writes a secret of the stack again.
+    /// Returns whether a parameter must change so that CloudFormation writes a resource of the stack again.
     fn is_pending(&self, parameter: Parameter) -> bool {
         match parameter {
             Parameter::AccessRevision => self.plan.pending.contains(&Pending::AccessList),
             Parameter::CatalogFiles => self.plan.pending.contains(&Pending::CatalogList),
+            Parameter::RepairRevision => self.plan.pending.contains(&Pending::Rewrite),
             _ => false,
         }
     }
@@ -244,6 +245,10 @@ impl DeriveContext<'_> {
             Parameter::AlluxioWebPorts => self.web_ports(name),
             Parameter::PasswordsRevision => self.passwords_revision(),
             Parameter::OptionsRevision => self.options_revision(name),
+            Parameter::RepairRevision => {
+                let is_set = self.stored.get(name).is_some_and(|stored| stored == "1");
+                u8::from(is_set != self.is_pending(parameter)).to_string()
+            }
             Parameter::SecretsRevision
             | Parameter::MetastoreSecretsRevision
             | Parameter::CertificateRevision

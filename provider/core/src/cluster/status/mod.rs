@@ -28,8 +28,8 @@ use crate::cluster::inputs::parameters::inputs_of;
 pub use crate::cluster::live::outputs::stack_output;
 use crate::cluster::live::stack_groups;
 use crate::cluster::observe::coordinators::{catalog_names, split_problems};
-use crate::cluster::observe::list_objects;
 use crate::cluster::observe::read::{all_stacks, describe};
+use crate::cluster::observe::{existence, list_objects};
 use crate::failure::{Failure, FailureKind, Message};
 use crate::old_stacks::features::Feature;
 use crate::old_stacks::{bugs, versions};
@@ -132,6 +132,11 @@ pub async fn read(ports: Ports<'_>, stack: &Stack) -> Result<Status, Failure> {
     let backups = backups.map_err(|error| from_call(&error))?;
     let overdue = backups.iter().filter(|backup| backup.is_overdue);
     summary.problems.extend(overdue.map(|backup| format!("{}: no snapshot for over two days", backup.volume)));
+    if is_bundled(stack) {
+        let deleted = existence::deleted_secrets_of(ports, stack).await.map_err(|error| from_call(&error))?;
+        let problem = |id| format!("the secret {id} was deleted, and new nodes need it; see Drift in the manual");
+        summary.problems.extend(deleted.into_iter().map(|secret| problem(secret.logical_id)));
+    }
     Ok(Status {
         summary,
         backups,

@@ -6,7 +6,7 @@ DnsRecord:
     HostedZoneId: {Ref: HostedZoneId}
     Name: {Ref: DnsName}
     Type: A
-    TTL: "60"
+    TTL: {Fn::Sub: "6${RepairRevision}"}
     ResourceRecords: [{Fn::If: [KnowsAddress, {Ref: ClientAddress}, {Fn::Select: [0, {Fn::GetAtt: [Slot1, SecondaryPrivateIpAddresses]}]}]}]
 # Coordinators poll this while Trino runs (see access_list.py), so changing it does not replace nodes.
 AccessList:
@@ -33,7 +33,7 @@ AccessList:
           publishes=${Publishes}
           unrestricted=${Unrestricted}
           configuration=${AdditionalCoordinatorConfigurationURI} ${CoordinatorConfigurationSha256} ${BootstrapScriptURI} ${BootstrapScriptSha256} ${ConfigOfNodes} ${ConfigOfCoordinators}
-          client=${OidcIssuer} ${OidcClientId}
+          oidc_client=${OidcIssuer} ${OidcClientId}
           permissions=${CertificateArn},${Login},${Reads},${ManagedPolicies}
         - Login: {Fn::If: [SupersetLogsIn, {Ref: SupersetLogin}, ""]}
           Reads: {Fn::Join: [",", {Ref: CoordinatorReads}]}

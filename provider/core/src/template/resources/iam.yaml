@@ -308,7 +308,8 @@ EveryNode:
       Version: "2012-10-17"
       Statement:
         # Read the node script, report the boot, find other nodes, read the node's group and hook
-        - Effect: Allow
+        - Sid: {Fn::Sub: "EveryNode${RepairRevision}"}
+          Effect: Allow
           Action: [cloudformation:DescribeStackResource, cloudformation:SignalResource]
           Resource: {Ref: AWS::StackId}
         - Effect: Allow
@@ -363,7 +364,8 @@ TableUsers:
       Statement:
         # The Alluxio root mount, with or without a trailing slash, and everything under it. Alluxio also requests the
         # mount itself as an object, and fails if that is denied
-        - Effect: Allow
+        - Sid: {Fn::Sub: "TableUsers${RepairRevision}"}
+          Effect: Allow
           Action: ["s3:*MultipartUpload*", s3:DeleteObject, s3:GetBucketLocation, s3:GetObject, s3:ListBucket, s3:PutObject]
           Resource:
             - {Fn::Join: ["", ["arn:*:s3:::", {Fn::Select: [2, {Fn::Split: [/, {Ref: AlluxioS3RootMount}]}]}]]}
@@ -401,7 +403,8 @@ TrinoNodes:
     PolicyDocument:
       Version: "2012-10-17"
       Statement:
-        - Effect: Allow
+        - Sid: {Fn::Sub: "TrinoNodes${RepairRevision}"}
+          Effect: Allow
           Action: secretsmanager:GetSecretValue
           Resource:
             - {Ref: SharedSecret}

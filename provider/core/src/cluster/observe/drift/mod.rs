@@ -1,14 +1,15 @@
 //! Finds changes made outside of the program. A difference is shown on the input that controls it, or else as a note.
 //!
 //! - `quick` compares groups, launch template versions, security groups and the prefix list with the template,
-//!   evaluated with the stack's parameters, and looks for deleted volumes, interfaces and uploads. For a custom template
-//!   it compares only uploads, the groups' tags, and the sizes of groups that the template does not scale itself.
+//!   evaluated with the stack's parameters, and looks for deleted resources and uploads. For a custom template it
+//!   compares only uploads, the groups' tags, and the sizes of groups that the template does not scale itself.
 //! - `full` also runs CloudFormation's drift detection. So does `quick` before a repair that needs a change set.
 //!
 //! The private state keeps the result for the next plan (`plan::repair`) and update (`apply::revert`).
 
 mod access;
 mod deleted;
+mod essentials;
 mod fields;
 mod full;
 mod groups;
@@ -116,6 +117,9 @@ pub async fn detect(
     }
     if has_network_resources {
         access::compare(ports, stack, &expected, state.template_version, &mut report).await;
+        if is_complete(stack) {
+            essentials::find(ports, stack, &expected, state.template_version, &mut report).await;
+        }
     }
     let has_drift = !report.differences.is_empty() || !report.direct.is_empty();
     if (has_drift || versions::is_old(state.template_version))

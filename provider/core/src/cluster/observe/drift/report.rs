@@ -27,8 +27,10 @@ pub struct DriftReport {
     pub all_groups: bool,
     /// The differences that CloudFormation must revert.
     pub differences: Vec<Difference>,
-    /// Those that the plugin reverts itself: sizes and tags of groups, and uploads.
+    /// Those that need no drift-aware change set: sizes and tags of groups, uploads, separate policies and DNS records.
     pub direct: Vec<Difference>,
+    /// Whether one of those is reverted by writing the stack's separate policies and its DNS record again.
+    pub needs_rewrite: bool,
     /// Stack tags that differ on a group, with the live value.
     pub tags: Vec<(String, Option<String>)>,
     /// Physical IDs of resources that may have been deleted.
@@ -62,7 +64,8 @@ impl DriftReport {
         let is_repairable = !self.is_custom && is_complete(stack);
         let secrets = marks::secret_texts(inputs);
         let differences = std::mem::take(&mut self.differences);
-        let mut repair = Repair { lost: deleted::lost(stack, expected, &differences), ..Repair::default() };
+        let lost = deleted::lost(stack, expected, &differences);
+        let mut repair = Repair { lost, needs_rewrite: self.needs_rewrite, ..Repair::default() };
         state.not_reverted.retain(|key| differences.iter().any(|one| one.key() == *key));
         state.drifted.clear();
         state.drifted_inputs.clear();
