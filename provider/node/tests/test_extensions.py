@@ -121,10 +121,15 @@ class Placement(WithPackage):
         self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", TRACING), "new")
 
     def test_iceberg_commits_are_conditional_or_refused(self):
-        orphans, nested = "OrphanFiles=table-folders", "NestedFields=nested-fields"
+        orphans = "OrphanFiles=table-folders"
+        others = [
+            "RenamedFields=iceberg-evolution",
+            "PartitionColumns=iceberg-evolution",
+            "UpdatedTimes=iceberg-updates",
+        ]
         for engine, handlers, guards in [
-            (engines.create("prestodb", 296), ["GlueCommits"], [orphans, nested]),
-            (engines.create("prestodb", 297), [], [orphans, "ReadOnlyIceberg=iceberg-commits", nested]),
+            (engines.create("prestodb", 296), ["GlueCommits"], [orphans, "ConcurrentDeletes=iceberg-commits", *others]),
+            (engines.create("prestodb", 297), [], [orphans, "ReadOnlyIceberg=iceberg-commits", *others]),
             (engines.create("prestosql", 350), [], ["ReadOnlyIceberg=iceberg-commits"]),
         ]:
             self.boot(engine=engine)
@@ -134,7 +139,7 @@ class Placement(WithPackage):
 
     def test_prestodb_refuses_transactional_tables(self):
         self.boot(engine=PRESTODB)
-        self.assertEqual(self.listed("hive-hadoop2", java.HANDLERS), ["TransactionalTables"])
+        self.assertEqual(self.listed("hive-hadoop2", java.HANDLERS), ["YoungFiles", "TransactionalTables"])
 
     def test_only_workers_read_through_alluxio(self):
         for settings, mode, expected in [

@@ -315,10 +315,10 @@ pub static PACKAGE_SHA256: Field = Field::new("presto.packageSha256", Kind::Text
     .example("\"0000000000000000000000000000000000000000000000000000000000000000\"");
 
 /// The guards that nodes add to the engine, each with what can go wrong without it.
-pub const GUARD_RISKS: [(&str, &str); 17] = [
+pub const GUARD_RISKS: [(&str, &str); 18] = [
     (
         "cache-keys",
-        "caches confuse equal paths in different buckets, so a query can read or delete another table's files",
+        "caches confuse different files with equal paths or times, so a query can read or delete the wrong ones",
     ),
     ("optimizer-rules", "IN and CASE can match NULL, and FULL JOIN can lose a row"),
     ("hive-columns", "after DROP COLUMN or RENAME COLUMN, a Hive table can show NULL or another column's values"),
@@ -330,7 +330,8 @@ pub const GUARD_RISKS: [(&str, &str); 17] = [
     ("hive-buckets", "other engines miss rows that PrestoDB inserts into a table with bucketing_version=2"),
     ("partition-projection", "PrestoDB shows tables with Athena's partition projection as empty"),
     ("parquet-types", "PrestoDB misreads Parquet's nanoseconds, and decimals of another scale than the column's"),
-    ("nested-fields", "PrestoDB misreads the fields of a row that were renamed in an Iceberg table"),
+    ("iceberg-evolution", "PrestoDB misreads an Iceberg table after some renames, and after a new partition field"),
+    ("iceberg-updates", "PrestoDB's UPDATE cuts the microseconds of other columns in an Iceberg table"),
     ("text-filters", "PrestoDB lets MySQL and PostgreSQL compare text by their own collation, which loses rows"),
     ("alluxio-reads", "a catalog that sends its requests to Alluxio's S3 interface can read outdated or mixed data"),
     ("block-ids", "Alluxio's master can use a block's ID again, so a file can show another file's data"),

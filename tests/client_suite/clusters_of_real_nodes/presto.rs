@@ -41,7 +41,7 @@ fn prestodb_from_its_archive() -> Result<()> {
         life(&cluster, Presto::Pinned, || {
             step("catalogs", || catalogs::work(&cluster, &output));
             step("decimals", || guards::decimals_keep_their_value(&cluster));
-            step("nested-fields", || guards::a_renamed_field_is_not_null(&cluster));
+            step("renamed-fields", || guards::a_renamed_field_is_not_null(&cluster));
             step("orphans", || guards::no_orphans_are_removed(&cluster));
             step("text-filters", || guards::text_is_compared_by_the_engine(&cluster));
             step("mysql-tls", || catalogs::mysql_requires_tls(&cluster, mariadb));

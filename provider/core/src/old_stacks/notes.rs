@@ -238,7 +238,8 @@ fn refused_statements(inputs: &Inputs, plan: &Plan) -> Option<Message> {
         ("table-folders", !is_trino && iceberg, "`remove_orphan_files`"),
         ("partition-projection", hive, "queries of tables with partition projection"),
         ("parquet-types", hive || iceberg, "Parquet files with nanoseconds, or with another scale of decimals"),
-        ("nested-fields", iceberg, "queries of Iceberg tables with renamed fields of a row"),
+        ("iceberg-evolution", iceberg, "queries of Iceberg tables with renamed fields of a row or reused column names"),
+        ("iceberg-updates", iceberg, "UPDATE of Iceberg rows with a timestamp that it does not set"),
         ("transactional-tables", hive, "queries of transactional Hive tables"),
     ];
     let refused =

@@ -15,23 +15,26 @@ from starburst_node.system.java import HANDLERS
 HIVE, ICEBERG, DELTA = ("hive", "hive-hadoop2", "lakehouse"), ("iceberg", "lakehouse"), ("delta-lake", "lakehouse")
 # Subclasses of `Guard.java`, with their plugins. Only coordinators plan queries.
 OF_CONNECTORS = {
+    "ConcurrentDeletes": ICEBERG,
     "DeletionVectors": DELTA,
     "ExternalPartitions": HIVE,
     "GlueWrites": HIVE + ICEBERG + DELTA,
     "GrantedLocations": HIVE + ICEBERG + DELTA,
     "HiveBuckets": HIVE,
     "HiveColumns": HIVE,
-    "NestedFields": ICEBERG,
     "NestedFolders": HIVE + ICEBERG + DELTA,
     "OrphanFiles": ICEBERG,
+    "PartitionColumns": ICEBERG,
     "PartitionProjection": HIVE,
     "ReadOnlyIceberg": ICEBERG,
+    "RenamedFields": ICEBERG,
     "RepeatedCommits": ICEBERG,
     "TableFolders": ICEBERG + DELTA,
     "TextFilters": ("mysql", "postgresql"),
+    "UpdatedTimes": ICEBERG,
 }
 # Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
-OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
+OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE, "YoungFiles": HIVE}
 # A plugin of its own.
 ACCESS_CONTROL = "AccessRules"
 # Replacements for classes of plugins, on all nodes.
