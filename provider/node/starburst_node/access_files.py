@@ -58,6 +58,8 @@ class Good:
     rules: str = ""
     rules_source: str = ""
     rules_sha256: str = ""
+    # Template versions before 7 saved a user's rules without the additions of `grants.covering_copies`.
+    covers_copies: bool = False
 
     @property
     def wanted_groups(self) -> str:
@@ -341,15 +343,17 @@ class AccessFiles:
     def _take_file_of_rules(self, wanted: Download) -> None:
         """Downloads the rules on every poll, unless a checksum pins them."""
         source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
-        if source and source == self.good.rules_source:
+        if source and source == self.good.rules_source and self.good.covers_copies:
             return
         text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
         digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
-        if digest not in (self.good.rules_sha256, self._refused_rules[0]):
+        is_current = digest == self.good.rules_sha256 and self.good.covers_copies
+        if not is_current and digest != self._refused_rules[0]:
             if refusal := rules_check.refusal(self._engine, text, self._node.home):
                 self._refused_rules = (digest, refusal)
             else:
                 self.good.rules, self.good.rules_sha256 = _text(grants.covering_copies(json.loads(text))), digest
+                self.good.covers_copies = True
         if digest != self.good.rules_sha256:
             raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
         self.good.rules_source = source

@@ -238,7 +238,7 @@ class AllowAll(OnCoordinator):
 
     def test_successors_access_list_does_not_lift_restrictions(self) -> None:
         self.files.take(replace(LISTED, grants=SALES))
-        for successors in ({"configuration": "s3://bucket/etc.zip"}, {"client": "https://login.example trino"}):
+        for successors in ({"configuration": "s3://bucket/etc.zip"}, {"oidc_client": "https://login.example trino"}):
             self.assertEqual(len(self.files.take(replace(UNRESTRICTED, **successors))), 1)
             self.assertEqual(self.open_catalogs(), {"sales"})
 
@@ -268,7 +268,7 @@ class ClientSecret(OnCoordinator):
 
         def secret_after(issuer_of_node: str, issuer_of_list: str) -> str:
             settings = replace(SECURED, oidc_issuer=issuer_of_node, oidc_client="trino")
-            listed = replace(LISTED, client=f"{issuer_of_list} trino", client_secret=issuer_of_list)
+            listed = replace(LISTED, oidc_client=f"{issuer_of_list} trino", client_secret=issuer_of_list)
             AccessFiles(self.node, settings, releases.trino(483), "shared").take(listed)
             return told.call_args.args[0].secret
 

@@ -35,6 +35,10 @@ class WithoutGroups(TestCase):
         self.assertEqual(grants.needing_groups(sections), sections)
 
 
+def first(rules, table):
+    return next(rule for rule in rules if re.fullmatch(rule.get("table", ".*"), table))
+
+
 class OtherNames(TestCase):
     def test_a_mask_also_covers_metadata_and_the_copies_of_dbt(self):
         masked = {"table": "^customers$", "privileges": ["SELECT"], "columns": [{"name": "ssn", "mask": "''"}]}
@@ -47,8 +51,29 @@ class OtherNames(TestCase):
             ("customers_2020", ["SELECT"], False),
             ("orders$files", ["SELECT"], False),
         ]:
-            rule = next(rule for rule in rules if re.fullmatch(rule.get("table", ".*"), table))
+            rule = first(rules, table)
             self.assertEqual((rule["privileges"], "columns" in rule), (privileges, is_masked), table)
+
+    def test_other_tables_keep_their_rule(self):
+        names = ("orders", "orders_pii", "products", "sales", "sales_eu", "salesforce", "a", "ab")
+        for table in ("^(?!(orders|products)$).*", "sales(_|$).*", r"orders\Z|[a$|]", "(?!sales$).*"):
+            for privileges in ([], ["SELECT"]):
+                own = [{"table": table, "privileges": privileges}, {"privileges": ["SELECT", "INSERT"]}]
+                covering = grants.covering_copies({"tables": own})["tables"]
+                for name in names:
+                    self.assertEqual(first(covering, name)["privileges"], first(own, name)["privileges"], (table, name))
+
+    def test_an_earlier_rule_for_all_other_tables_does_not_show_the_copies(self):
+        masked = {"table": "customers", "privileges": ["SELECT"], "columns": [{"name": "ssn", "mask": "''"}]}
+        rules = grants.covering_copies({"tables": [{"table": "(?!customers$).*", "privileges": ["SELECT"]}, masked]})
+        self.assertIn("columns", first(rules["tables"], "customers__dbt_tmp"))
+        self.assertEqual(first(rules["tables"], "customers$files")["privileges"], [])
+        self.assertEqual(first(rules["tables"], "orders$files")["privileges"], ["SELECT"])
+
+    def test_a_wildcard_matches_no_copy_of_another_table(self):
+        rule = grants.rules([{"user": "ada", "tables": "lake.sales.orders_*", "allow": "write"}])["tables"][0]
+        names = ("orders_eu", "orders__old", "orders_eu__dbt_tmp", "orders", "orders__dbt_tmp")
+        self.assertEqual([bool(re.fullmatch(rule["table"], name)) for name in names], [True, True, True, False, False])
 
     def test_a_wildcard_matches_no_metadata_of_other_tables(self):
         rule = grants.rules([{"user": "ada", "tables": "lake.sales.*files", "allow": "read"}])["tables"][0]

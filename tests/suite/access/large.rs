@@ -143,7 +143,11 @@ async fn long_lists_change_without_replacing_nodes() -> Result<()> {
     let differing = Vec::from_iter(first_policies.iter().filter(|(resource, ids)| now.get(*resource) != Some(ids)));
     assert_eq!((differing.len(), now.len()), (4, first_policies.len() + 1), "{differing:?}");
 
-    let lists = |state: Json| {
+    let lists = |mut state: Json| {
+        // The order of members has no meaning.
+        let groups = state.pointer_mut("/presto/access_control/groups").and_then(Json::as_object_mut);
+        let members = groups.into_iter().flatten().filter_map(|(_, members)| members.as_array_mut());
+        members.for_each(|members| members.sort_by_key(ToString::to_string));
         [
             "/catalogs/db299",
             "/presto/access_control",

@@ -69,6 +69,13 @@ fn no_grant_reaches_the_data_of_another_catalog() -> Result<()> {
                 None => preview.success()?,
             };
         }
+        let grant = |user: &str, tables: &str, allow: &str| json!({ "user": user, "tables": tables, "allow": allow });
+        for (allow, lesser) in
+            [("read", grant("*", "hive.hr.holidays", "read")), ("write", grant("ada", "hive.hr.*", "share"))]
+        {
+            let grants = json!([grant("ada", "lake.*.*", allow), grant("ben", "hive.hr.*", "write"), lesser]);
+            client.preview(&program.with("presto.accessControl.grants", grants))?.refused("SB1230")?;
+        }
         Ok(())
     })
 }

@@ -76,7 +76,15 @@ final class GrantedLocations extends Guard {
                 throw new AccessDeniedException("Cannot call " + procedure + " for the table " + catalog + "." + table.get());
             }
             checkLocations((ConnectorSession) fromEngine.get(0), catalog, table.get(), arguments);
+            if (procedure.equals("migrate") && !mayUse((ConnectorSession) fromEngine.get(0), catalog, table.get(), "*")) {
+                throw new AccessDeniedException("Cannot call migrate, which takes a table from another catalog. It needs `locations: [\"*\"]` in a write grant");
+            }
         }
+    }
+
+    private static boolean mayUse(ConnectorSession session, String catalog, SchemaTableName name, String location) throws Throwable {
+        var grants = new Grants();
+        return !grants.apply() || grants.rows("location").anyMatch(row -> isFor(row, session, catalog, name) && covers(row[6], location));
     }
 
     private static Optional<SchemaTableName> table(Map<?, ?> arguments) {
@@ -106,9 +114,8 @@ final class GrantedLocations extends Guard {
 
     private static void checkLocations(ConnectorSession session, String catalog, SchemaTableName name, Map<?, ?> properties) throws Throwable {
         checkNotSpooling(properties);
-        var grants = new Grants();
-        for (String location : grants.apply() ? locations(properties) : List.<String>of()) {
-            if (grants.rows("location").noneMatch(row -> isFor(row, session, catalog, name) && covers(row[6], location))) {
+        for (String location : locations(properties)) {
+            if (!mayUse(session, catalog, name, location)) {
                 throw new AccessDeniedException("Cannot use the location " + location
                         + ". Set no location, or add it to `locations` of a write grant in presto.accessControl.grants");
             }

@@ -33,6 +33,10 @@ METADATA_TABLES = (
     *("all_entries", "all_manifests", "data", "entries", "files", "history", "manifests", "materialized_view_storage"),
     *("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
 )
+# dbt builds a table as `orders__dbt_tmp`, and keeps the old one as `orders__dbt_backup`.
+COPY = "__dbt_"
+# Skips the quoted text, escapes and character classes of a Java pattern, and captures its end anchors.
+ANCHOR = re.compile(r"\\Q.*?(?:\\E|$)|(\\[zZ]|\$(?=$|[|)]))|\\.|\[(?:\\.|[^\]])*\]")
 # Trino's defaults without rules.
 OPEN: Rules = {
     "system_information": [{"allow": ["read"]}],
@@ -64,8 +68,20 @@ def patterns(tables: str) -> list[str]:
     if not found:
         raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
     catalog, schema, table = found.groups()
-    # Otherwise `*files` would match the metadata table `$files` of every table.
-    return [_pattern(catalog, ANY), _pattern(schema, ANY), _pattern(table, "[^$]*" if table.strip("*") else ANY)]
+    return [_pattern(catalog, ANY), _pattern(schema, ANY), _table_pattern(table)]
+
+
+def _table_pattern(part: str) -> str:
+    """Keeps a wildcard within a table's own name.
+
+    Otherwise `*files` would match every table's `$files`, and `orders_*` would match `orders__dbt_tmp`.
+    """
+    if part[0] == '"' or "*" not in part or not part.strip("*"):
+        return _pattern(part, ANY)
+    if COPY.rstrip("_") in part:
+        return _pattern(part, "[^$]*")
+    in_name = _pattern(part, "*").replace("_", f"(?!{COPY})_").replace("*", f"(?:(?!{COPY})[^$])*")
+    return f"{in_name}(?:{COPY}[^$]*)?"
 
 
 def _pattern(part: str, wildcard: str) -> str:
@@ -157,18 +173,19 @@ def for_guards(grants: Iterable[Grant], admins: Iterable[Grant]) -> str:
 def covering_copies(sections: Rules) -> Rules:
     """Extends each rule that hides rows or columns to the other names under which a table shows them.
 
-    Metadata tables such as `orders$files` have the values at the bounds of each column. dbt builds a table as
-    `orders__dbt_tmp`, and keeps the old one as `orders__dbt_backup`.
+    Metadata tables such as `orders$files` have the values at the bounds of each column, and dbt's copies have all rows.
+    Every other name gets the same rule as before.
     """
 
     def extended(rule: Rules) -> list[Rules]:
+        # A table's own name also ends where such a suffix starts.
+        table = ANCHOR.sub(lambda found: rf"(?=$|{COPY}|\$)" if found[1] else found[0], rule.get("table") or ANY)
         privileges = [str(one).upper() for one in rule.get("privileges") or ()]
         if "SELECT" in privileges and not (rule.get("filter") or rule.get("columns")):
-            return [rule]
-        table = "(?:" + re.sub(r"(?<!\\)\$(?=$|[|)])", "", rule.get("table") or ANY) + ")"
+            return [{**rule, "table": table} if "table" in rule else rule]
         where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
-        metadata = {**where, "table": rf"{table}(__dbt_.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
-        return [metadata, {**rule, "table": f"{table}(__dbt_.*)?"}]
+        metadata = {**where, "table": rf"(?:{table})({COPY}.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
+        return [metadata, rule, {**rule, "table": f"(?:{table}){COPY}.*"}]
 
     if not sections.get("tables"):
         return sections

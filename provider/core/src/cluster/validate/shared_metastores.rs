@@ -36,14 +36,16 @@ fn grants_stay_apart(view: &View<'_>, found: &mut Violations) {
         let mut pairs = own.flat_map(|own| catalogs.iter().map(move |other| (own, other)));
         let reached = pairs.find_map(|((name, storage), (other, of_other))| {
             let is_sibling = storage.metastore == of_other.metastore && !one.names[0].covers(other);
-            let has_same_tables = storage.connector == of_other.connector;
+            let has_same_tables = storage.connector == of_other.connector
+                || [storage, of_other].iter().any(|one| one.connector == "lakehouse");
             let there =
                 of_catalog.get(other.as_str()).filter(|_| is_sibling && (has_same_tables || has_wildcard(one)))?;
             let is_granted = |wanted: &Parsed<'_>| {
                 let holds = |own: &&&Parsed<'_>| [one.grantee, Grantee::User(ANY_USER)].contains(&own.grantee);
-                there.iter().filter(holds).any(|own| overlap(own, wanted))
+                there.iter().filter(holds).any(|own| strength(own) >= strength(one) && includes(own, one, wanted))
             };
-            let mut theirs = there.iter().filter(|theirs| !theirs.names[0].covers(name) && overlap(one, theirs));
+            let of_others = there.iter().filter(|theirs| theirs.grantee != one.grantee);
+            let mut theirs = of_others.filter(|theirs| !theirs.names[0].covers(name) && overlap(one, theirs));
             Some((name, other, has_same_tables, theirs.find(|theirs| !is_granted(theirs))?))
         });
         if let Some((name, other, has_same_tables, theirs)) = reached {
@@ -61,6 +63,15 @@ fn grants_stay_apart(view: &View<'_>, found: &mut Violations) {
 /// A grant that names its schema is meant for all views in it.
 fn has_wildcard(grant: &Parsed<'_>) -> bool {
     matches!(&grant.names[1], Name::Pattern(schema) if schema.contains('*'))
+}
+
+fn strength(grant: &Parsed<'_>) -> Option<usize> {
+    ["read", "share", "write"].into_iter().position(|allow| grant.grant.text("allow") == Some(allow))
+}
+
+/// Returns whether a grant has every schema and table that two others have in common.
+fn includes(grant: &Parsed<'_>, one: &Parsed<'_>, other: &Parsed<'_>) -> bool {
+    (1..3).all(|at| [one, other].iter().any(|narrow| grant.names[at].covers(narrow.names[at].text())))
 }
 
 fn overlap(one: &Parsed<'_>, other: &Parsed<'_>) -> bool {
