@@ -47,7 +47,7 @@ class Rounds(OnNode):
             "system.metadata.catalogs": [["lake"]],
             "SHOW SCHEMAS": [["sales"], ["system"]],
             "iceberg_tables": [["orders"]],
-            "$history": [[100.0]],
+            "UNION ALL": [[100.0]],
             "content = 2": [],
             "$snapshots": [[9, 100.0, None]],
             "SHOW COLUMNS": [["content"]],
@@ -88,8 +88,8 @@ class Rounds(OnNode):
         self.assertEqual(self.statements(CLEANING), [])
 
     def test_a_snapshot_that_was_current_within_the_days_stays(self):
-        for age, seconds in [(None, 7 * 86400), (100.0, 7 * 86400), (30 * 86400.0, 30 * 86400 + 180)]:
-            self.answers["$history"] = [[age]]
+        for age, seconds in [(None, 7 * 86400), (100.0, 7 * 86400), (30 * 86400.0, 30 * 86400 + 900)]:
+            self.answers["UNION ALL"] = [[age]]
             self.assertIn(f"'{seconds}s'", tables.expiry(self.read, ORDERS, 7))
 
     def test_a_table_keeps_what_the_entry_of_its_other_name_keeps(self):
@@ -171,7 +171,7 @@ class GivingWay(OnNode):
         query = {"session": {"user": "ben"}, "query": "", "queryStats": {"blockedReasons": []}} | of_query
         queries = mock.Mock(rows=lambda _, check, *__: check())
         queries.trino.open_queries.return_value = [query]
-        Session(queries, str, str).change(ORDERS, ALL, "ALTER")
+        Session(queries, str, str, bool).change(ORDERS, ALL, "ALTER")
 
     def test_it_yields_to_memory_and_to_changes_of_its_table(self):
         self.change(queryType="INSERT", query="INSERT INTO orders VALUES 1")

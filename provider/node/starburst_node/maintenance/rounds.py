@@ -147,6 +147,7 @@ class Round:
             tables.check_owns_its_files(self._session.read, table, folders)
             aliases = [one for one, folder in folders.items() if folder == folders[table]]
             entry = most_careful(filter(None, (self._entry(*astuple(one)) for one in aliases)))
+            self._session.confirm_list()
             if entry.expire_days:
                 change(tables.expiry(self._session.read, table, entry.expire_days))
             if entry.orphan_days and not self._has_folder_guard:

@@ -28,8 +28,15 @@ class GiveWayError(Exception):
 
 
 class Session:
-    def __init__(self, queries: OwnQueries, obstacle: Callable[[], str], lacks_workers: Callable[[], str]) -> None:
-        """Both functions return a reason to stop, or "". The second is called less often."""
+    def __init__(
+        self,
+        queries: OwnQueries,
+        obstacle: Callable[[], str],
+        lacks_workers: Callable[[], str],
+        read_list: Callable[[], bool],
+    ) -> None:
+        """The first two functions return a reason to stop, or "". The second is called less often."""
+        self._read_list = read_list
         self._queries = queries
         self._obstacle = obstacle
         self._lacks_workers = lacks_workers
@@ -38,6 +45,12 @@ class Session:
 
     def read(self, sql: str) -> list[Any]:
         return self._queries.rows(sql, self._check_cluster, MAINTENANCE_USER)
+
+    def confirm_list(self) -> None:
+        """A new catalog can appear before the list that excludes it."""
+        if not self._read_list():
+            raise StopError("the list cannot be read")
+        self._check_cluster()
 
     def change(self, table: Table, entry: Entry, sql: str) -> None:
         def check() -> None:

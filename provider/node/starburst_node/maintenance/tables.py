@@ -135,15 +135,22 @@ def expiry(query: Query, table: Table, days: int) -> str:
     """Keeps each snapshot that was current within these days.
 
     Iceberg goes by the time of its commit, so it would delete the state that a quiet table had until a minute ago.
+    Only the metadata log shows rollbacks, but it is short. So the next snapshot and each child count as an end too.
     """
-    [[age]] = query(
-        "SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM (SELECT snapshot_id, "
-        f"lead(to_unixtime(made_current_at)) OVER (ORDER BY made_current_at) AS ended FROM {table.sql('$history')}) "
-        f"JOIN {table.sql('$snapshots')} USING (snapshot_id) "
-        f"WHERE ended IS NULL OR ended > to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+    snapshots, start = table.sql("$snapshots"), f"to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+    ends = (
+        f"SELECT snapshot_id, lead(committed_at) OVER (ORDER BY committed_at) FROM {snapshots}",
+        f"SELECT parent_id, committed_at FROM {snapshots}",
+        "SELECT latest_snapshot_id, lead(timestamp) OVER (ORDER BY timestamp) "
+        f"FROM {table.sql('$metadata_log_entries')}",
     )
-    # The statement can wait a minute before it is sent.
-    return _deletion(table, "expire_snapshots", max(days * DAY_SECONDS, math.ceil((age or 0) + DAY_SECONDS / 480)))
+    [[age]] = query(
+        f"SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM {snapshots} "
+        f"JOIN ({' UNION ALL '.join(ends)}) ends (snapshot_id, ended) USING (snapshot_id) "
+        f"WHERE ended IS NULL OR to_unixtime(ended) > {start}"
+    )
+    # On a busy cluster, the statement can wait for minutes.
+    return _deletion(table, "expire_snapshots", max(days * DAY_SECONDS, math.ceil((age or 0) + DAY_SECONDS / 96)))
 
 
 def orphan_removal(table: Table, days: int) -> str:

@@ -32,9 +32,12 @@ MAX_COORDINATORS = 5
 ENGINE = "127.0.0.77"
 STATUS_PATH = "/starburst-proxy"
 RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){1,2}$"
-# A table that has an entry while clients ask for this engine's results. A client that downloads spooled segments
+# A table that has an entry while clients ask for this engine's results. During a download of spooled segments, JDBC
 # sends a heartbeat every 30 seconds.
 READERS, READER_SECONDS = "readers", 45
+# The Python client sends none, and a segment's URL does not name its query. So any download counts from the addresses
+# that asked for results, for as long as Trino keeps a finished query by default.
+RECENT_CLIENTS, RECENT_SECONDS = "recent-clients", 900
 HOLD_SECONDS = 300
 STOP_SECONDS = 10
 MAX_CONNECTIONS = 8000
@@ -126,6 +129,8 @@ def render(
         f"stick-table type ip size {2 * MAX_CONNECTIONS} expire 1m store conn_cur",
         f"backend {READERS}",
         f"stick-table type integer size 1 expire {READER_SECONDS}s",
+        f"backend {RECENT_CLIENTS}",
+        f"stick-table type ip size {2 * MAX_CONNECTIONS} expire {RECENT_SECONDS}s",
         "frontend hold",
         "mode tcp",
         f"bind {SOCKETS}/hold mode 600",
@@ -219,7 +224,11 @@ def _routing(scheme: str, best_scheme: str) -> list[str]:
         f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
         f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
         "acl is_forwarded var(txn.target) -m beg to-",
-        f"http-request track-sc1 int(1) table {READERS} if {{ path_reg '{RESULT}' }} !is_forwarded",
+        f"acl reads_result path_reg '{RESULT}'",
+        f"acl is_recent src,in_table({RECENT_CLIENTS})",
+        f"http-request track-sc1 int(1) table {READERS} if reads_result !is_forwarded",
+        f"http-request track-sc1 int(1) table {READERS} if is_recent {{ path_beg /v1/spooled/ }}",
+        f"http-request track-sc2 src table {RECENT_CLIENTS} if reads_result !is_forwarded",
         f"use_backend %[var(txn.target)]-{scheme} if is_forwarded is_of_client",
         f"use_backend %[var(txn.target)]-{scheme}-spooled if is_forwarded {{ path_beg /v1/spooled/ }}",
         f"use_backend new-{scheme} if is_new",

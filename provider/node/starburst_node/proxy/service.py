@@ -116,7 +116,10 @@ def route_new_queries(target: str) -> None:
 
 
 def has_readers() -> bool:
-    return "key=" in _command(f"show table {config.READERS}")
+    """Without a proxy, no client can read."""
+    with contextlib.suppress(NodeError):
+        return "key=" in _command(f"show table {config.READERS}")
+    return False
 
 
 def default_route() -> str:

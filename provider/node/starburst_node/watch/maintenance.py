@@ -44,10 +44,14 @@ class Maintenance:
         if not self._is_active():
             self._listed = ""
             return PollResult("a standby", "the active coordinator maintains tables", 2)
-        if (metadata := self._aws.resource_metadata("LogGroup")) is not None:
-            self._listed = metadata.get("Maintenance", "")
+        self._read_list()
         self._report()
         return PollResult(self._listed or "no tables", "follow the stack's list", READ_SECONDS)
+
+    def _read_list(self) -> bool:
+        if (metadata := self._aws.resource_metadata("LogGroup")) is not None:
+            self._listed = metadata.get("Maintenance", "")
+        return metadata is not None
 
     def work(self) -> PollResult:
         if self._listed != self._listed_in_round:
@@ -71,7 +75,7 @@ class Maintenance:
             raise NodeError("this release of the engine is not supported")
         listed = entries.parse(self._listed_in_round)
         if any(entry.is_open() for entry in listed):
-            session = Session(self._queries, self._obstacle, self._lacks_workers)
+            session = Session(self._queries, self._obstacle, self._lacks_workers, self._read_list)
             has_guard = self._settings.has_guard("table-folders")
             nested = self._queries.trino.engine.supports("nested-equality-deletes")
             Round(
