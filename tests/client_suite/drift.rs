@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 use fake_aws::seed;
 use regex::Regex;
 use serde_json::json;
+use starburst_tests::support::call_budget::ensure_cheap_refresh;
 use starburst_tests::support::deployment::outcome::apply_as_previewed;
 use starburst_tests::support::deployment::{Output, Program, Tool};
 use starburst_tests::support::outside::Outside;
@@ -71,7 +72,7 @@ fn a_deleted_upload_comes_back() -> Result<()> {
         };
         simulator.clear_calls();
         cluster.client.refresh(&program)?.success()?;
-        ensure!(simulator.calls().len() <= 7, "{} calls without drift", simulator.calls().len());
+        ensure_cheap_refresh(&simulator, 1)?;
         let deleted = take_uploads();
         repair(cluster, &program)?.shows(".zip was deleted")?;
         assert_eq!(take_uploads(), deleted);

@@ -6,7 +6,6 @@ pub mod repairs;
 mod resources;
 mod unrevertable;
 
-use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context, Result, anyhow, ensure};
@@ -19,6 +18,7 @@ use starburst_core::ports::{Progress, ProgressSink};
 use starburst_core::time::Millis;
 use starburst_core::value::Value;
 use starburst_provider::environment::Connection;
+use starburst_tests::support::call_budget::ensure_cheap_refresh;
 use starburst_tests::support::terraform;
 
 use self::edits::{EDITS, Edit, Nodes, Shown};
@@ -26,17 +26,6 @@ use starburst_tests::support::model_world::{self, Never, Started};
 use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{Bench, REGION, STACK, three_workers};
 use starburst_tests::support::terraform::bench::TerraformBench;
-
-/// A refresh without a change makes six calls, and asks once for the stack's resources, and for each role, secret and
-/// Elastic IP address among them.
-pub fn ensure_cheap_refresh(simulator: &fake::World) -> Result<()> {
-    let for_existence = ["ListStackResources", "ListRolePolicies", "DescribeSecret", "DescribeAddresses"];
-    let calls = simulator.calls().into_iter().map(|call| (call.action, call.params.to_string()));
-    let (lookups, others): (Vec<_>, Vec<_>) = calls.partition(|(action, _)| for_existence.contains(&action.as_str()));
-    ensure!(others.len() <= 6, "{others:?}");
-    ensure!(BTreeSet::from_iter(&lookups).len() == lookups.len(), "{lookups:?}");
-    Ok(())
-}
 
 /// Collects progress messages.
 #[derive(Default)]
@@ -225,7 +214,7 @@ async fn edits_outside_are_shown_on_their_inputs_and_brought_back() -> Result<()
     );
     ensure!(fields >= 25 && right == fields, "{}", wrong.join("\n"));
     ensure!(wrong.is_empty(), "{}", wrong.join("\n"));
-    ensure_cheap_refresh(&bench.started.simulator)
+    ensure_cheap_refresh(&bench.started.simulator, 0)
 }
 
 #[tokio::test]
@@ -334,7 +323,7 @@ async fn both_clients_show_and_revert_the_same_edit_with_few_calls() -> Result<(
     let stored = bench.create(&three_workers()).await?.map_err(|apply_failure| anyhow!("{}", apply_failure.text))?;
     bench.simulator.clear_calls();
     bench.refresh(&stored).await?.context("it is gone")?;
-    ensure_cheap_refresh(&bench.simulator)?;
+    ensure_cheap_refresh(&bench.simulator, 0)?;
     edit(&bench.simulator)?;
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
@@ -352,7 +341,7 @@ async fn both_clients_show_and_revert_the_same_edit_with_few_calls() -> Result<(
     terraform.apply(&config).await?;
     terraform.clear_calls();
     terraform.refresh().await?;
-    ensure_cheap_refresh(&terraform.simulator)?;
+    ensure_cheap_refresh(&terraform.simulator, 0)?;
     edit(&terraform.simulator)?;
     let planned = terraform.plan(&config).await?;
     ensure!(

@@ -9,6 +9,7 @@ use starburst_provider::pulumi::wire::diff_response::DiffChanges;
 use starburst_provider::pulumi::wire::resource_provider_server::ResourceProvider as _;
 use tonic::{Code, Request};
 
+use starburst_tests::support::call_budget::ensure_cheap_refresh;
 use starburst_tests::support::pulumi::{
     Bench, REGION, STACK, TYPE, URN, created, failed, three_workers, to_struct, updated,
 };
@@ -74,11 +75,7 @@ async fn nothing_changes_after_a_create_and_a_refresh() -> Result<()> {
     let stored = created(&bench, &three_workers()).await?;
     bench.simulator.clear_calls();
     let fresh = bench.refresh(&stored).await?.context("it is gone")?;
-    ensure!(
-        bench.simulator.calls().len() <= 6,
-        "a refresh without change makes {} calls",
-        bench.simulator.calls().len()
-    );
+    ensure_cheap_refresh(&bench.simulator, 0)?;
     assert_eq!(fresh.inputs, stored.inputs);
     let checked = bench.checked(Some(&fresh.inputs), &three_workers()).await?;
     let diff = bench.diff(&fresh, &checked).await?;

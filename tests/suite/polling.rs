@@ -15,6 +15,7 @@ use crate::kill_matrix::over_terraform::{self, Standing};
 use crate::kill_matrix::points::{Act, Before, run};
 use starburst_provider::terraform::wire;
 use starburst_provider::terraform::wire::provider_server::Provider as _;
+use starburst_tests::support::call_budget::ensure_cheap_refresh;
 use starburst_tests::support::pulumi::{Bench, created, three_workers};
 use starburst_tests::support::terraform::bench::TerraformBench;
 use starburst_tests::support::terraform::client::into_response;
@@ -119,7 +120,7 @@ async fn a_refresh_without_change_costs_ten_calls_at_most() -> Result<()> {
     terraform.refresh().await?;
     let calls = (bench.simulator.calls().len(), terraform.simulator.calls().len());
     ensure!(calls.0 <= 10 && calls.1 <= 10, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
-    [&bench.simulator, &terraform.simulator].into_iter().try_for_each(|one| crate::drift::ensure_cheap_refresh(one))
+    [&bench.simulator, &terraform.simulator].into_iter().try_for_each(|one| ensure_cheap_refresh(one, 0))
 }
 
 /// Cancels an operation while call number `call` is pending, and returns the virtual milliseconds until it stops.

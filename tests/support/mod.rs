@@ -1,5 +1,6 @@
 //! Shared code for simulator tests: the plugin's environment, and a stateful in-process client for each front end.
 
+pub mod call_budget;
 pub mod deployment;
 pub mod model_world;
 pub mod outside;

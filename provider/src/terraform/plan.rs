@@ -86,9 +86,10 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let usage = provider.preview_use(prior.as_ref().map_or("", |prior| prior.id.as_str()));
     let replaces = replaced_stack.map_or(Replaces::Unknown, |stack| Replaces::Only(BTreeSet::from([stack])));
     let options = PreviewOptions { timeout, replaces, forced, usage };
+    let is_only_repair = change.upgrades_for_repair() || change.only_reports_loss();
     let (previewed, refusals) = match preview(provider, prior.as_ref(), &checked.inputs, &change, options).await {
-        // A destroy starts with this plan, and must not need the upgrade. An apply is still refused.
-        Err(errors) if change.upgrades_for_repair() && usage != PreviewUse::Again => (None, errors),
+        // A destroy starts with this plan, and needs neither an upgrade nor a recovery. An apply is still refused.
+        Err(errors) if is_only_repair && usage != PreviewUse::Again => (None, errors),
         Err(mut found) => {
             diagnostics::name_stack(&mut found, &checked.inputs, prior.as_ref().map(|prior| prior.id.as_str()));
             return Err(found);

@@ -99,8 +99,8 @@ pub static RESOURCE_LOST: Code = Code::new(
     4011,
     "a deleted resource cannot be recreated",
     "A volume, a network interface or a generated secret of the stack was deleted. A new one would be empty, or have \
-     another address or value. Until that is solved, CloudFormation repairs no drift, and previews and applies fail, \
-     except those that remove the resource or prepare a destroy.",
+     another address or value. Until that is solved, CloudFormation repairs no drift, and every apply fails, \
+     except one that removes the resource or prepares a destroy.",
     "Follow the steps in the message. Drift in the manual lists them for each resource. To apply the rest of your \
      program meanwhile, set `stack.driftDetection` to `off`.",
 );

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use fake_aws::{NodeFate, seed};
-use serde_json::{Value as Json, json};
+use serde_json::json;
 use starburst_tests::support::deployment::outcome::{Inventory, apply_as_previewed};
 use starburst_tests::support::deployment::{Deployment, Output, Program, Tool};
 use starburst_tests::support::outside::Outside;
@@ -32,10 +32,11 @@ pub fn warnings(client: &mut dyn Deployment, program: &Program) -> Result<Output
     Ok(Output { text: refresh.text + &preview.text, ..preview })
 }
 
-/// Expects a lost resource to fail the preview. Returns the messages of the refresh and the preview.
+/// Expects a lost resource to show in the preview and to fail the apply. Returns the messages up to the preview.
 fn loss(client: &mut dyn Deployment, program: &Program) -> Result<Output> {
     let refresh = client.refresh(program)?.success()?;
-    let preview = client.preview(program)?.refused("SB4011")?;
+    let preview = client.preview(program)?.shows("SB4011")?;
+    client.apply(program)?.refused("SB4011")?;
     Ok(Output { text: refresh.text + &preview.text, ..preview })
 }
 
@@ -69,16 +70,11 @@ fn a_deleted_group_never_runs_the_old_script() -> Result<()> {
         let (old, new) = (with_script(&usual, "old.sh")?, with_script(&usual, "new.sh")?);
         with_cluster(&old, |client, outside| {
             outside.delete(group)?;
-            outside.simulator.clear_calls();
             repair(client, &new.with("ec2.workerCount", 3))?.shows("comes back with the new script")?;
-            let script = |parameters: &Json| {
-                let mut all = parameters.as_array().into_iter().flatten();
-                all.find(|one| one["ParameterKey"] == "BootstrapScriptURI").map(|one| one["ParameterValue"].clone())
-            };
-            let mut calls = outside.simulator.calls().into_iter();
-            let of_repair = calls.find(|call| call.action == "CreateChangeSet").context("no change set")?;
-            let stacks = outside.call("cloudformation", "DescribeStacks", json!({ "StackName": STACK }))?;
-            assert_eq!(script(&of_repair.params["Parameters"]), script(&stacks["Stacks"][0]["Parameters"]));
+            // Nodes with the old script would have been replaced.
+            let of_group = json!({ "AutoScalingGroupName": outside.physical(group)? });
+            let activities = outside.call("autoscaling", "DescribeScalingActivities", of_group)?.to_string();
+            ensure!(activities.contains("Launching") && !activities.contains("Terminating"), "{activities}");
             ensure!(workers(outside) == 3);
             Ok(())
         })?;
@@ -105,6 +101,24 @@ fn an_inline_policy_comes_back_to_the_role_that_lost_it() -> Result<()> {
 }
 
 #[test]
+fn a_security_group_that_a_rollback_left_behind_is_not_compared() -> Result<()> {
+    let program = Program::default();
+    with_cluster(&program, |client, outside| {
+        let live = outside.physical("WorkerPorts")?;
+        outside.simulator.with(|state| {
+            let stores = state.places.values_mut().flat_map(|region| region.ec2.values_mut());
+            for store in stores.filter(|store| store.contains_key(&live)) {
+                for left in ["sg-00000000000000000", "sg-fffffffffffffffff"] {
+                    let copy = store[&live].to_string().replace(&live, left);
+                    store.insert(left.to_owned(), serde_json::from_str(&copy).expect("JSON"));
+                }
+            }
+        });
+        warnings(client, &program)?.lacks("drift:").map(drop)
+    })
+}
+
+#[test]
 fn no_apply_succeeds_without_a_generated_secret() -> Result<()> {
     let program = Program::default().with("stack.terminationProtection", true);
     with_cluster(&program, |client, outside| {
@@ -125,7 +139,7 @@ fn new_nodes_revert_no_instance_type_unannounced() -> Result<()> {
         let changed = program.with("presto.properties", json!({ "query.max-length": "2000000" }));
         let changed = changed.with("ec2.coordinatorInstanceType", "m5.xlarge");
         with_cluster(&program, |client, outside| {
-            outside.stack(&[("WorkersInstanceType", "m5.xlarge")], json!({}))?;
+            outside.stack(&[("WorkerInstanceType", "m5.xlarge")], json!({}))?;
             client.apply(&changed)?.refused("SB3019")?.shows("revert an outside change of")?;
             repair(client, &changed)?.shows("ec2.workerInstanceType").map(drop)
         })?;

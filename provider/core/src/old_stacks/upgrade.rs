@@ -48,7 +48,8 @@ pub fn cause(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Option<Message> {
     if !paths.is_empty() {
         return Some(Message::new("a change of ").paths(paths));
     }
-    let only_waits = |pending: &Pending| matches!(pending, Pending::RefusedCatalog | Pending::OtherGeneration);
+    let only_waits =
+        |pending: &Pending| matches!(pending, Pending::RefusedCatalog | Pending::OtherGeneration | Pending::Loss);
     // These may have to be sent again.
     let operation = prior.private_state.operation.as_ref().filter(|one| one.goal == Goal::Create || one.secrets_open);
     (!plan.pending.iter().all(only_waits) || operation.is_some()).then(|| Message::new("a repair"))

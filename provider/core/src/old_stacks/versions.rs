@@ -42,7 +42,8 @@ impl Version {
         let resources = || tree["Resources"].as_object().into_iter().flatten();
         let policies = resources().flat_map(|(_, resource)| {
             let properties = &resource["Properties"];
-            properties["Policies"].as_array().into_iter().flatten().chain([properties])
+            let listed = properties["Policies"].as_array().into_iter().flatten();
+            listed.flat_map(|policy| [policy, &policy["Fn::If"][1], &policy["Fn::If"][2]]).chain([properties])
         });
         Self {
             digest: digest(&["Parameters", "Conditions", "Resources", "Outputs"]),
@@ -61,6 +62,9 @@ impl Version {
             || additions::is_addition(logical_id)
     }
 }
+
+/// Versions 3 and 4 have this inline policy only with a password, and CloudFormation masks whether there is one.
+pub const POLICY_OF_MASKED_PASSWORD: &str = "password";
 
 fn members(object: &mut Json) -> impl Iterator<Item = &mut Json> {
     object.as_object_mut().into_iter().flat_map(serde_json::Map::values_mut)

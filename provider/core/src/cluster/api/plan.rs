@@ -108,6 +108,8 @@ pub enum Pending {
     Drift,
     /// A shared IAM policy or the DNS record was deleted. The update writes them again.
     Rewrite,
+    /// A resource that cannot be recreated was deleted. The update fails, which an empty plan could not.
+    Loss,
 }
 
 impl Pending {
@@ -119,7 +121,7 @@ impl Pending {
             Self::CatalogList | Self::RefusedCatalog => "catalogs",
             Self::Isolation => "network",
             Self::OtherGeneration => "ec2",
-            Self::Drift | Self::Rewrite => "stack",
+            Self::Drift | Self::Rewrite | Self::Loss => "stack",
         }
     }
 }
@@ -225,6 +227,12 @@ impl Plan {
         let is_version =
             |change: &Change| change.path == Path::from(&starburst_schema::fields::stack::TEMPLATE_VERSION);
         self.upgrade_cause.is_some() && self.changes.iter().all(is_version)
+    }
+
+    /// Returns whether the program is unchanged, but the stack has lost a resource.
+    #[must_use]
+    pub fn only_reports_loss(&self) -> bool {
+        self.changes.is_empty() && self.pending.contains(&Pending::Loss)
     }
 
     /// Returns whether anything changes.

@@ -1,9 +1,11 @@
 //! Asks each service whether the resources of a stack with the bundled template still exist. CloudFormation learns of a
 //! deletion only from a drift detection, which takes minutes and skips some types.
 
+use std::collections::BTreeSet;
+
 use futures_util::future::join_all;
 
-use crate::ports::{CallResult, Ports, Stack, StackResource};
+use crate::ports::{AccessGroup, CallResult, Ports, Stack, StackResource};
 use crate::template::resource_types::SECRET;
 
 /// Returns the resources that CloudFormation believes to exist.
@@ -13,6 +15,16 @@ pub async fn resources(ports: Ports<'_>, stack: &Stack) -> CallResult<Vec<StackR
         !one.physical_id.is_empty() && (one.status == "CREATE_COMPLETE" || one.status.starts_with("UPDATE_"))
     });
     Ok(all)
+}
+
+/// Returns the stack's security groups, without those that a rollback could not delete and that have been replaced.
+pub async fn security_groups(ports: Ports<'_>, stack: &Stack) -> CallResult<Vec<AccessGroup>> {
+    let mut tagged = ports.compute.access_groups(&stack.id).await?;
+    if BTreeSet::from_iter(tagged.iter().map(|group| &group.logical_id)).len() < tagged.len() {
+        let all = resources(ports, stack).await?;
+        tagged.retain(|group| all.iter().any(|one| one.physical_id == group.id));
+    }
+    Ok(tagged)
 }
 
 /// Returns the secrets among these resources that are gone, or scheduled for deletion.

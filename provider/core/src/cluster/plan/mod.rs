@@ -292,6 +292,7 @@ fn reaches(reach: AffectedBy, changes: &[Change], replaced: bool, is_custom: boo
 /// Checks the rules that apply to an update, rather than to the inputs alone.
 fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let mut violations = if plan.template.is_custom() { Vec::new() } else { pending::warnings(prior, inputs) };
+    violations.extend(repair::violations(prior, inputs, plan));
     if plan.template.stays_old() {
         violations.extend(old_stacks::bugs::warning(prior, inputs, plan));
         return violations;
@@ -311,7 +312,6 @@ fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     }
     violations.extend(blue_green::violations(prior, inputs, plan));
     violations.extend(snapshots::violations(Some(prior), inputs, plan));
-    violations.extend(repair::violations(prior, inputs, plan));
     if plan.touches_stack() {
         violations.extend(secrets::violations(Some(prior), inputs, &plan.template));
     }

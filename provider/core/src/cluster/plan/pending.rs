@@ -35,6 +35,7 @@ pub fn reasons(state: &ClusterState, inputs: &Inputs, changes: &[Change]) -> BTr
         (Pending::Isolation, isolation::is_pending(state) && is_alone),
         (Pending::Rewrite, state.repair.needs_rewrite && rewrites && repair::is_enabled(inputs)),
         (Pending::Drift, !state.repair.pending.is_empty() && repair::is_enabled(inputs)),
+        (Pending::Loss, !state.repair.lost.is_empty() && repair::is_enabled(inputs)),
     ];
     all.into_iter().filter_map(|(pending, is_due)| is_due.then_some(pending)).collect()
 }

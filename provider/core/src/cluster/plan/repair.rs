@@ -84,8 +84,8 @@ fn rolls_of(repair: &Repair, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec
 }
 
 /// Reports each resource that stops the repair. An update would fail on it, or replace nodes with ones that cannot
-/// boot, and an empty plan would hide that. So the only allowed updates remove such a resource from the stack, or
-/// change no more than how the provider operates, as a destroy may need.
+/// boot. So the only allowed updates remove such a resource from the stack, or change no more than how the provider
+/// operates, as a destroy may need.
 #[must_use]
 pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let lost = prior.private_state.repair.lost.iter().filter(|_| is_enabled(inputs));

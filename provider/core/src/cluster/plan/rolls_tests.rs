@@ -194,12 +194,12 @@ fn estimate_includes_boot_and_drain_times() {
 }
 
 #[test]
-fn old_versions_and_hidden_queries_drain_longer() {
+fn only_old_versions_drain_longer() {
     let minutes = |before: u32, more: &[(&str, Json)]| {
         let template = TemplateChange { before: Some(StackTemplate::Bundled(before)), ..TemplateChange::default() };
         let roll = rolls::of_role(Role::Worker, &template, &base(), &with(more), Vec::new()).expect("a roll");
         roll.duration.likely.seconds() / 60
     };
     let rules = [("presto.accessControl.rules", json!("rules.json"))];
-    assert_eq!([minutes(3, &[]), minutes(4, &[]), minutes(VERSION, &rules)], [24, 13, 24]);
+    assert_eq!([minutes(3, &[]), minutes(4, &[]), minutes(VERSION, &rules)], [24, 13, 13]);
 }

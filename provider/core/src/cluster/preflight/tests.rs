@@ -508,8 +508,12 @@ fn update_reads_only_for_changed_inputs() {
         world.calls.into_inner().expect("calls")
     };
     let (account, of_key) = (["sts:GetCallerIdentity"], ["ec2:DescribeSubnets", "ec2:DescribeKeyPairs"]);
-    let stack =
-        ["cloudformation:DescribeStacks", "cloudformation:GetTemplate", "autoscaling:DescribeAutoScalingGroups"];
+    let stack = [
+        "cloudformation:DescribeStacks",
+        "cloudformation:GetTemplate",
+        "autoscaling:DescribeAutoScalingGroups",
+        "cloudformation:ListStackResources",
+    ];
     assert_eq!(calls(&[("stack.tags", json!({ "a": "b" }))]), [&account[..], &stack].concat());
     let vcpus = ["ec2:DescribeInstanceTypes"];
     assert_eq!(calls(&[("ec2.keyName", json!("analytics"))]), [&account[..], &of_key, &stack, &vcpus].concat());
@@ -573,10 +577,10 @@ fn every_preflight_code_has_a_test() {
     let codes = codes.filter(|number| *number >= 1130 && *number != 1161);
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
-    // `access/large.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`, `coordinator_count.rs`,
+    // `access/large.rs`, `access/mistakes.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`, `coordinator_count.rs`,
     // `snapshots.rs`, `company.rs`, `property_values.rs`, `scaling/capacity.rs`, `answers.rs` and `old_stacks.rs`; and
     // `client_suite/guards.rs`.
-    let on_the_simulator = (1168..=1229).filter(|number| ![1214, 1225].contains(number)).collect::<Vec<_>>();
+    let on_the_simulator = (1168..=1230).filter(|number| ![1214, 1225].contains(number)).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
         [&here[..], of_custom_templates, &[1164, 1165, 1166, 1167], &on_the_simulator].concat()

@@ -8,6 +8,7 @@ use starburst_schema::fields::presto;
 use super::DriftReport;
 use super::fields::{Difference, Subject};
 use crate::cluster::inputs::effective::Inputs;
+use crate::cluster::observe::existence;
 use crate::failure::Message;
 use crate::old_stacks::features::Feature;
 use crate::ports::{AccessGroup, CallErrorKind, IngressRule, Ports, Stack};
@@ -24,7 +25,7 @@ type Lists = BTreeMap<String, String>;
 
 /// Compares ingress rules and the prefix list. A failed read becomes a note.
 pub async fn compare(ports: Ports<'_>, stack: &Stack, expected: &Expected<'_>, version: u32, report: &mut DriftReport) {
-    let groups = match ports.compute.access_groups(&stack.id).await {
+    let groups = match existence::security_groups(ports, stack).await {
         Ok(groups) => groups,
         Err(error) => {
             report.notes.push(Message::new(format!("drift: security groups were not compared: {}", error.message)));

@@ -9,6 +9,7 @@ use super::fields::Difference;
 use crate::cluster::observe::existence;
 use crate::failure::Message;
 use crate::old_stacks::features::Feature;
+use crate::old_stacks::versions::POLICY_OF_MASKED_PASSWORD;
 use crate::ports::{CallErrorKind, CallResult, Ports, Stack, StackResource};
 use crate::template::expected::{Expected, text};
 use crate::template::resource_types::VPC_ENDPOINT;
@@ -48,7 +49,7 @@ fn add(difference: Difference, expected: &Expected<'_>, version: u32, report: &m
     if Feature::Rewrites.is_in(version) {
         report.direct.push(difference);
     } else {
-        report.notes.push(difference.note(expected).text("; an upgrade of the template repairs it"));
+        report.notes.push(difference.note(expected).text("; to repair it, upgrade the cluster, refresh and apply"));
     }
 }
 
@@ -84,7 +85,8 @@ impl Reader<'_> {
         let shared = shared
             .filter(|id| items(id, "Roles").contains(&Json::from(format!("${{{role}}}"))))
             .map(|id| (id, "/Roles", text(&self.expected.property(id, "PolicyName"))));
-        let missing = own.chain(shared).filter(|(_, _, name)| !live.contains(name));
+        let missing =
+            own.chain(shared).filter(|(_, _, name)| !live.contains(name) && name != POLICY_OF_MASKED_PASSWORD);
         let difference = |(id, property, name)| {
             Difference::described(id, property, format!("the inline policy {name} was removed from {role}"))
         };

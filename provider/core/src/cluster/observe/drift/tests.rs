@@ -19,6 +19,7 @@ const INTERNAL: &[&str] = &[
     "LastingKeyArn",
     "VolumeSizes",
     "NodeGeneration",
+    "RepairRevision",
     "SlotSets",
     "VolumeSnapshots",
 ];
