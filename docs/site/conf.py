@@ -47,7 +47,6 @@ Presto <presto>
 Monitoring <monitoring>
 Backup <backup>
 Sizing and costs <sizing-and-costs>
-Limits <limits>
 Nodes <nodes>
 ```
 
@@ -66,6 +65,20 @@ Permissions <reference/permissions>
 Command line <reference/cli>
 Versions <reference/versions>
 Upgrading <upgrade>
+Template versions <reference/template-versions>
+Limits <reference/limits>
+Checks of settings <reference/checks>
+Folders in S3 <reference/folders>
+The sandbox and AWS <reference/sandbox>
+Ports <reference/ports>
+Logs and metrics <reference/logs-and-metrics>
+Charges <reference/charges>
+Properties and guards <reference/workarounds>
+Metastores <reference/metastores>
+Boot errors <reference/boot-errors>
+Drift detection <reference/drift-detection>
+Replacements in the clients <reference/clients>
+GitHub Actions <reference/github-actions>
 ```
 
 ```{toctree}

@@ -1453,12 +1453,12 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q bffcd68cdf6d1da3d77525db8327db43289a83c1249c02bc6a61f1cf23e1547f && exec bash node.sh boot
+        sha256sum node.sh | grep -q 5299c84f57a7e0606764a94492ea58d6ae0ef96b1af812b703908c9c5cdb32fd && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
         [ "$plain" ] || start PackedNodeScript7{A..E} || plain=1
-        [ "$plain" ] && ! start NodeScript7{A..R} && plain=
+        [ "$plain" ] && ! start NodeScript7{A..S} && plain=
         sleep $((RANDOM%20))
         done
         cat errors
@@ -3767,6 +3767,8 @@ Resources:
             rules_source: str = ""
             rules_sha256: str = ""
 
+            covers_copies: bool = False
+
             @property
             def wanted_groups(self):
                 return self.groups + self.groups_of_file
@@ -4049,15 +4051,17 @@ Resources:
             def _take_file_of_rules(self, wanted):
 
                 source = f"{wanted.uri} {wanted.sha256}" if wanted.sha256 or UPLOAD.fullmatch(wanted.uri) else ""
-                if source and source == self.good.rules_source:
+                if source and source == self.good.rules_source and self.good.covers_copies:
                     return
                 text = Downloads(self._node.aws, "", is_repeated=True).text(wanted, self._node.home)
                 digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
-                if digest not in (self.good.rules_sha256, self._refused_rules[0]):
+                is_current = digest == self.good.rules_sha256 and self.good.covers_copies
+                if not is_current and digest != self._refused_rules[0]:
                     if refusal := rules_check.refusal(self._engine, text, self._node.home):
                         self._refused_rules = (digest, refusal)
                     else:
                         self.good.rules, self.good.rules_sha256 = _text(grants.covering_copies(json.loads(text))), digest
+                        self.good.covers_copies = True
                 if digest != self.good.rules_sha256:
                     raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
                 self.good.rules_source = source
@@ -5806,23 +5810,26 @@ Resources:
         HIVE, ICEBERG, DELTA = ("hive", "hive-hadoop2", "lakehouse"), ("iceberg", "lakehouse"), ("delta-lake", "lakehouse")
 
         OF_CONNECTORS = {
+            "ConcurrentDeletes": ICEBERG,
             "DeletionVectors": DELTA,
             "ExternalPartitions": HIVE,
             "GlueWrites": HIVE + ICEBERG + DELTA,
             "GrantedLocations": HIVE + ICEBERG + DELTA,
             "HiveBuckets": HIVE,
             "HiveColumns": HIVE,
-            "NestedFields": ICEBERG,
             "NestedFolders": HIVE + ICEBERG + DELTA,
             "OrphanFiles": ICEBERG,
+            "PartitionColumns": ICEBERG,
             "PartitionProjection": HIVE,
             "ReadOnlyIceberg": ICEBERG,
+            "RenamedFields": ICEBERG,
             "RepeatedCommits": ICEBERG,
             "TableFolders": ICEBERG + DELTA,
             "TextFilters": ("mysql", "postgresql"),
+            "UpdatedTimes": ICEBERG,
         }
 
-        OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE}
+        OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE, "YoungFiles": HIVE}
 
         ACCESS_CONTROL = "AccessRules"
 
@@ -9022,6 +9029,38 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/ConcurrentDeletes.java <<'EOF'
+        import com.facebook.presto.iceberg.IcebergAbstractMetadata;
+        import com.facebook.presto.iceberg.IcebergTableHandle;
+        import java.lang.reflect.Proxy;
+        import org.apache.iceberg.RowDelta;
+        import org.apache.iceberg.Transaction;
+
+
+        final class ConcurrentDeletes extends Guard {
+            @Override
+            boolean watches(Call call) {
+                return call.name().startsWith("finishDelete");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                var read = ((IcebergTableHandle) call.arguments[1]).getIcebergTableName().getSnapshotId();
+                var field = IcebergAbstractMetadata.class.getDeclaredField("transaction");
+                field.setAccessible(true);
+                Object transaction = field.get(IcebergTables.metadata(call));
+                Object validating = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transaction.class}, (proxy, method, arguments) -> {
+                    Object result = new Call(transaction, method, arguments, call.catalog).proceed();
+                    if (result instanceof RowDelta) {
+                        read.ifPresent(((RowDelta) result)::validateFromSnapshot);
+                        ((RowDelta) result).validateDeletedFiles().validateNoConflictingDeleteFiles();
+                    }
+                    return result;
+                });
+                field.set(IcebergTables.metadata(call), validating);
+            }
+        }
+        EOF
         cat >starburst_node/guards/DeletionVectors.java <<'EOF'
         import io.trino.spi.connector.*;
         import java.util.Map;
@@ -9511,7 +9550,15 @@ Resources:
                         throw new AccessDeniedException("Cannot call " + procedure + " for the table " + catalog + "." + table.get());
                     }
                     checkLocations((ConnectorSession) fromEngine.get(0), catalog, table.get(), arguments);
+                    if (procedure.equals("migrate") && !mayUse((ConnectorSession) fromEngine.get(0), catalog, table.get(), "*")) {
+                        throw new AccessDeniedException("Cannot call migrate, which takes a table from another catalog. It needs `locations: [\"*\"]` in a write grant");
+                    }
                 }
+            }
+
+            private static boolean mayUse(ConnectorSession session, String catalog, SchemaTableName name, String location) throws Throwable {
+                var grants = new Grants();
+                return !grants.apply() || grants.rows("location").anyMatch(row -> isFor(row, session, catalog, name) && covers(row[6], location));
             }
 
             private static Optional<SchemaTableName> table(Map<?, ?> arguments) {
@@ -9541,9 +9588,8 @@ Resources:
 
             private static void checkLocations(ConnectorSession session, String catalog, SchemaTableName name, Map<?, ?> properties) throws Throwable {
                 checkNotSpooling(properties);
-                var grants = new Grants();
-                for (String location : grants.apply() ? locations(properties) : List.<String>of()) {
-                    if (grants.rows("location").noneMatch(row -> isFor(row, session, catalog, name) && covers(row[6], location))) {
+                for (String location : locations(properties)) {
+                    if (!mayUse(session, catalog, name, location)) {
                         throw new AccessDeniedException("Cannot use the location " + location
                                 + ". Set no location, or add it to `locations` of a write grant in presto.accessControl.grants");
                     }
@@ -9852,49 +9898,27 @@ Resources:
             }
         }
         EOF
-        cat >starburst_node/guards/NestedFields.java <<'EOF'
+        cat >starburst_node/guards/IcebergTables.java <<'EOF'
         import com.facebook.presto.iceberg.IcebergUtil;
         import com.facebook.presto.spi.*;
         import com.facebook.presto.spi.classloader.ThreadContextClassLoader;
         import com.facebook.presto.spi.connector.ConnectorMetadata;
-        import java.util.HashMap;
-        import java.util.Map;
-        import org.apache.iceberg.types.Type;
+        import org.apache.iceberg.Table;
 
 
-        final class NestedFields extends Guard {
-            NestedFields() {
-                super("getColumnHandles");
-            }
+        final class IcebergTables {
+            private IcebergTables() {}
 
-            @Override
-            void check(Call call) throws Throwable {
+            static ConnectorMetadata metadata(Call call) throws ReflectiveOperationException {
                 var inner = call.target.getClass().getDeclaredField("delegate");
                 inner.setAccessible(true);
-                var name = (SchemaTableName) Call.ask(call.argument(ConnectorTableHandle.class), "getSchemaTableName");
-                try (var loader = new ThreadContextClassLoader(getClass().getClassLoader())) {
-                    var table = IcebergUtil.getIcebergTable((ConnectorMetadata) inner.get(call.target), call.argument(ConnectorSession.class), name);
-                    var seen = new HashMap<Object, Object>();
-                    for (var schema : table.schemas().values()) {
-                        for (var column : schema.columns()) {
-                            compare(column.fieldId(), column.type(), seen);
-                        }
-                    }
-                }
+                return (ConnectorMetadata) inner.get(call.target);
             }
 
-
-            private static void compare(int parent, Type type, Map<Object, Object> seen) throws Throwable {
-                if (!type.isNestedType()) {
-                    return;
-                }
-                for (var field : type.asNestedType().fields()) {
-                    String name = parent + "." + field.name().toLowerCase();
-                    if (!seen.computeIfAbsent(field.fieldId(), id -> name).equals(name)
-                            || !seen.computeIfAbsent(name, key -> field.fieldId()).equals(field.fieldId())) {
-                        throw refusal("PrestoDB would misread the field " + field.name() + ", which was renamed or added again. Use Trino");
-                    }
-                    compare(field.fieldId(), field.type(), seen);
+            static Table of(Call call) throws Throwable {
+                var name = (SchemaTableName) Call.ask(call.argument(ConnectorTableHandle.class), "getSchemaTableName");
+                try (var loader = new ThreadContextClassLoader(IcebergTables.class.getClassLoader())) {
+                    return IcebergUtil.getIcebergTable(metadata(call), call.argument(ConnectorSession.class), name);
                 }
             }
         }
@@ -10017,6 +10041,34 @@ Resources:
                         throw refusal("With PrestoDB, two tables can have the same folder, and this would delete the other's files. Use Trino");
                     }
                 });
+            }
+        }
+        EOF
+        cat >starburst_node/guards/PartitionColumns.java <<'EOF'
+        import com.facebook.presto.hive.BaseHiveColumnHandle.ColumnType;
+        import com.facebook.presto.iceberg.IcebergColumnHandle;
+        import java.util.LinkedHashMap;
+        import java.util.Map;
+
+
+        final class PartitionColumns extends Guard {
+            PartitionColumns() {
+                super("getColumnHandles");
+            }
+
+            @Override
+            @SuppressWarnings("unchecked")
+            void check(Call call) throws Throwable {
+                var specs = IcebergTables.of(call).specs().values();
+                var columns = new LinkedHashMap<>((Map<String, IcebergColumnHandle>) call.proceed());
+                columns.replaceAll((name, column) -> {
+                    boolean isInAllSpecs = specs.stream().allMatch(spec -> spec.identitySourceIds().contains(column.getId()));
+                    if (column.getColumnType() != ColumnType.PARTITION_KEY || isInAllSpecs) {
+                        return column;
+                    }
+                    return new IcebergColumnHandle(column.getColumnIdentity(), column.getType(), column.getComment(), ColumnType.REGULAR);
+                });
+                call.answer(columns);
             }
         }
         EOF
@@ -10183,6 +10235,51 @@ Resources:
                 }
                 throw refusal("This catalog is read-only, because this engine could overwrite another writer's commit to an "
                         + "Iceberg table. Write with Trino, or list iceberg-commits in presto.disabledGuards if each table has one writer");
+            }
+        }
+        EOF
+        cat >starburst_node/guards/RenamedFields.java <<'EOF'
+        import java.util.HashMap;
+        import java.util.Map;
+        import org.apache.iceberg.types.Type;
+
+
+
+
+
+        final class RenamedFields extends Guard {
+            RenamedFields() {
+                super("getColumnHandles");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                var table = IcebergTables.of(call);
+                var seen = new HashMap<Object, Object>();
+                for (var schema : table.schemas().values()) {
+                    for (var column : schema.columns()) {
+                        compare(column.fieldId(), column.type(), seen);
+                        var heir = table.schema().caseInsensitiveFindField(column.name());
+                        if (heir != null && heir.fieldId() != column.fieldId() && table.schema().findField(column.fieldId()) != null) {
+                            throw refusal("PrestoDB would filter by the wrong column, because another was once named " + heir.name() + ". Copy the table with Trino");
+                        }
+                    }
+                }
+            }
+
+
+            private static void compare(int parent, Type type, Map<Object, Object> seen) throws Throwable {
+                if (!type.isNestedType()) {
+                    return;
+                }
+                for (var field : type.asNestedType().fields()) {
+                    String name = parent + "." + field.name().toLowerCase();
+                    if (!seen.computeIfAbsent(field.fieldId(), id -> name).equals(name)
+                            || !seen.computeIfAbsent(name, key -> field.fieldId()).equals(field.fieldId())) {
+                        throw refusal("PrestoDB would misread the field " + field.name() + ", which was renamed or added again. Copy the table with Trino");
+                    }
+                    compare(field.fieldId(), field.type(), seen);
+                }
             }
         }
         EOF
@@ -10471,10 +10568,83 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/UpdatedTimes.java <<'EOF'
+        import com.facebook.presto.iceberg.IcebergColumnHandle;
+        import java.util.List;
+        import java.util.Set;
+        import org.apache.iceberg.Schema;
+        import org.apache.iceberg.types.Type.TypeID;
+        import org.apache.iceberg.types.TypeUtil;
+
+
+        final class UpdatedTimes extends Guard {
+            private static final Set<TypeID> TIMES = Set.of(TypeID.TIME, TypeID.TIMESTAMP);
+
+
+            @Override
+            boolean watches(Call call) {
+                return call.name().equals("beginUpdate") || call.name().equals("beginMerge");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                List<?> assigned = call.name().equals("beginUpdate") ? call.argument(List.class) : List.of();
+                for (var column : IcebergTables.of(call).schema().columns()) {
+                    boolean isCopied = assigned.stream().noneMatch(one -> ((IcebergColumnHandle) one).getId() == column.fieldId());
+                    if (isCopied && TypeUtil.find(new Schema(column), type -> TIMES.contains(type.typeId())) != null) {
+                        throw refusal("PrestoDB would cut the microseconds of the column " + column.name() + " in the changed rows. Use Trino");
+                    }
+                }
+            }
+        }
+        EOF
+        cat >starburst_node/guards/YoungFiles.java <<'EOF'
+        import com.amazonaws.Request;
+        import com.amazonaws.Response;
+        import com.amazonaws.handlers.RequestHandler2;
+        import com.amazonaws.services.s3.model.ListObjectsV2Result;
+        import com.amazonaws.services.s3.model.ObjectListing;
+        import com.amazonaws.services.s3.model.S3ObjectSummary;
+        import java.util.Date;
+        import java.util.List;
+        import java.util.concurrent.atomic.AtomicInteger;
+
+
+
+
+
+        public class YoungFiles extends RequestHandler2 {
+            private static final long YOUNG_MILLISECONDS = 3000;
+            private static final AtomicInteger LISTINGS = new AtomicInteger();
+
+            @Override
+            public void afterResponse(Request<?> request, Response<?> response) {
+                if (response.getAwsResponse() instanceof ObjectListing) {
+                    mark(((ObjectListing) response.getAwsResponse()).getObjectSummaries());
+                } else if (response.getAwsResponse() instanceof ListObjectsV2Result) {
+                    mark(((ListObjectsV2Result) response.getAwsResponse()).getObjectSummaries());
+                }
+            }
+
+            private static void mark(List<S3ObjectSummary> files) {
+                int offset = 1 + Math.floorMod(LISTINGS.getAndIncrement(), 999);
+                for (S3ObjectSummary file : files) {
+                    long modified = file.getLastModified().getTime();
+                    if (System.currentTimeMillis() - modified < YOUNG_MILLISECONDS) {
+                        file.setLastModified(new Date(modified + offset));
+                    }
+                }
+            }
+        }
+        EOF
         mkdir starburst_node/maintenance
         cat >starburst_node/maintenance/__init__.py <<'EOF'
 
         EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/maintenance/entries.py <<'EOF'
 
 
@@ -10538,10 +10708,6 @@ Resources:
                 raise ValueError
             return Entry(grants.patterns(written["tables"]), schedule, *days)
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/maintenance/rounds.py <<'EOF'
 
 
@@ -10692,6 +10858,7 @@ Resources:
                     tables.check_owns_its_files(self._session.read, table, folders)
                     aliases = [one for one, folder in folders.items() if folder == folders[table]]
                     entry = most_careful(filter(None, (self._entry(*astuple(one)) for one in aliases)))
+                    self._session.confirm_list()
                     if entry.expire_days:
                         change(tables.expiry(self._session.read, table, entry.expire_days))
                     if entry.orphan_days and not self._has_folder_guard:
@@ -10756,8 +10923,15 @@ Resources:
 
 
         class Session:
-            def __init__(self, queries, obstacle, lacks_workers):
+            def __init__(
+                self,
+                queries,
+                obstacle,
+                lacks_workers,
+                read_list,
+            ):
 
+                self._read_list = read_list
                 self._queries = queries
                 self._obstacle = obstacle
                 self._lacks_workers = lacks_workers
@@ -10766,6 +10940,12 @@ Resources:
 
             def read(self, sql):
                 return self._queries.rows(sql, self._check_cluster, MAINTENANCE_USER)
+
+            def confirm_list(self):
+
+                if not self._read_list():
+                    raise StopError("the list cannot be read")
+                self._check_cluster()
 
             def change(self, table, entry, sql):
                 def check():
@@ -10936,14 +11116,21 @@ Resources:
 
 
 
+
+            snapshots, start = table.sql("$snapshots"), f"to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+            ends = (
+                f"SELECT snapshot_id, lead(committed_at) OVER (ORDER BY committed_at) FROM {snapshots}",
+                f"SELECT parent_id, committed_at FROM {snapshots}",
+                "SELECT latest_snapshot_id, lead(timestamp) OVER (ORDER BY timestamp) "
+                f"FROM {table.sql('$metadata_log_entries')}",
+            )
             [[age]] = query(
-                "SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM (SELECT snapshot_id, "
-                f"lead(to_unixtime(made_current_at)) OVER (ORDER BY made_current_at) AS ended FROM {table.sql('$history')}) "
-                f"JOIN {table.sql('$snapshots')} USING (snapshot_id) "
-                f"WHERE ended IS NULL OR ended > to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+                f"SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM {snapshots} "
+                f"JOIN ({' UNION ALL '.join(ends)}) ends (snapshot_id, ended) USING (snapshot_id) "
+                f"WHERE ended IS NULL OR to_unixtime(ended) > {start}"
             )
 
-            return _deletion(table, "expire_snapshots", max(days * DAY_SECONDS, math.ceil((age or 0) + DAY_SECONDS / 480)))
+            return _deletion(table, "expire_snapshots", max(days * DAY_SECONDS, math.ceil((age or 0) + DAY_SECONDS / 96)))
 
 
         def orphan_removal(table, days):
@@ -11538,6 +11725,10 @@ Resources:
         # All catalogs of a node share one file cache.
         capability shared-file-cache trino:484-
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/packages/metastore.txt <<'EOF'
         # Hive metastore files from Maven Central: one URI and SHA-256 per line.
         # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
@@ -11574,10 +11765,6 @@ Resources:
         # Source: Homebrew's formula.
         https://repo1.maven.org/maven2/com/facebook/presto/presto-server/0.296/presto-server-0.296.tar.gz 3c009ed344c4d903df169893fffcc03d6b2f813894c6e94aa9179a4ddd250821
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/packages/pyhive.txt <<'EOF'
         # Superset's driver for PrestoDB and PrestoSQL, and its one missing dependency: URI and SHA-256.
         https://files.pythonhosted.org/packages/f6/ec/5c658b3a4d99a6d9145030cc8e003c3f7efc668d866e88544812ab0af310/PyHive-0.7.0.tar.gz 585beff9578a61b99aed47140fec97e26323e8c685a5b5d0c8550a8ebf8a24e0
@@ -11794,6 +11981,7 @@ Resources:
         optimizer-rules RemoveRedundantSwitchClauses 31065,31081 trino:450-481
         optimizer-rules RemoveRedundantMatchClauses 31065,31081 trino:482-483
         optimizer-rules ReplaceRedundantJoinWithSource 30988 trino:400-483
+        cache-keys YoungFiles - prestodb
         hive-columns HiveColumns - trino prestodb prestosql
         table-folders TableFolders - trino:440-
         table-folders NestedFolders - trino:440-
@@ -11804,12 +11992,15 @@ Resources:
         deletion-vectors DeletionVectors 30343,30985,31252,31253 trino:454-483
         # PrestoDB 0.297 has version 2 of the AWS SDK for Glue, which `GlueCommits` does not extend.
         iceberg-commits GlueCommits - prestodb:287-296
+        iceberg-commits ConcurrentDeletes - prestodb:287-296
         iceberg-commits ReadOnlyIceberg - prestodb:0-286 prestodb:297- prestosql
         transactional-tables TransactionalTables - prestodb
         hive-buckets HiveBuckets 25148 prestodb
         partition-projection PartitionProjection - prestodb
         parquet-types PrimitiveField 27208 prestodb
-        nested-fields NestedFields - prestodb
+        iceberg-evolution RenamedFields - prestodb
+        iceberg-evolution PartitionColumns 28147 prestodb
+        iceberg-updates UpdatedTimes - prestodb
         text-filters TextFilters - prestodb
 
         # Not bugs, but limits of access that the engines cannot express.
@@ -12472,6 +12663,10 @@ Resources:
                 return str(error)
             return ""
         EOF
+  NodeScript7J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/proxy/config.py <<'EOF'
 
 
@@ -12510,6 +12705,9 @@ Resources:
 
 
         READERS, READER_SECONDS = "readers", 45
+
+
+        RECENT_CLIENTS, RECENT_SECONDS = "recent-clients", 900
         HOLD_SECONDS = 300
         STOP_SECONDS = 10
         MAX_CONNECTIONS = 8000
@@ -12601,6 +12799,8 @@ Resources:
                 f"stick-table type ip size {2 * MAX_CONNECTIONS} expire 1m store conn_cur",
                 f"backend {READERS}",
                 f"stick-table type integer size 1 expire {READER_SECONDS}s",
+                f"backend {RECENT_CLIENTS}",
+                f"stick-table type ip size {2 * MAX_CONNECTIONS} expire {RECENT_SECONDS}s",
                 "frontend hold",
                 "mode tcp",
                 f"bind {SOCKETS}/hold mode 600",
@@ -12694,7 +12894,11 @@ Resources:
                 f"http-request set-var(txn.target) str({LOCAL}) if from_peer",
                 f'{respond} 503 string "{REFUSAL}" if is_new {{ var(txn.target) -m str {REFUSE} }}',
                 "acl is_forwarded var(txn.target) -m beg to-",
-                f"http-request track-sc1 int(1) table {READERS} if {{ path_reg '{RESULT}' }} !is_forwarded",
+                f"acl reads_result path_reg '{RESULT}'",
+                f"acl is_recent src,in_table({RECENT_CLIENTS})",
+                f"http-request track-sc1 int(1) table {READERS} if reads_result !is_forwarded",
+                f"http-request track-sc1 int(1) table {READERS} if is_recent {{ path_beg /v1/spooled/ }}",
+                f"http-request track-sc2 src table {RECENT_CLIENTS} if reads_result !is_forwarded",
                 f"use_backend %[var(txn.target)]-{scheme} if is_forwarded is_of_client",
                 f"use_backend %[var(txn.target)]-{scheme}-spooled if is_forwarded {{ path_beg /v1/spooled/ }}",
                 f"use_backend new-{scheme} if is_new",
@@ -12730,10 +12934,6 @@ Resources:
                     lines += ["retry-on conn-failure 404 500 503", "option redispatch 1"]
             return lines
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/restart.py <<'EOF'
 
 
@@ -12886,7 +13086,10 @@ Resources:
 
 
         def has_readers():
-            return "key=" in _command(f"show table {config.READERS}")
+
+            with contextlib.suppress(NodeError):
+                return "key=" in _command(f"show table {config.READERS}")
+            return False
 
 
         def default_route():
@@ -13546,6 +13749,10 @@ Resources:
             refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
             return properties.write({"access-control.name": name, "security.config-file": path, **refresh})
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/agent.py <<'EOF'
 
 
@@ -13804,10 +14011,6 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
-  NodeScript7K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -14339,6 +14542,10 @@ Resources:
             *("metadata_log_entries", "partitions", "properties", "refs", "snapshots", "timeline", "transactions"),
         )
 
+        COPY = "__dbt_"
+
+        ANCHOR = re.compile(r"\\Q.*?(?:\\E|$)|(\\[zZ]|\$(?=$|[|)]))|\\.|\[(?:\\.|[^\]])*\]")
+
         OPEN: Rules = {
             "system_information": [{"allow": ["read"]}],
             "functions": [{"privileges": ["OWNERSHIP", "EXECUTE", "GRANT_EXECUTE"]}],
@@ -14369,8 +14576,20 @@ Resources:
             if not found:
                 raise NodeError(f"{tables} is not CATALOG.SCHEMA.TABLE")
             catalog, schema, table = found.groups()
+            return [_pattern(catalog, ANY), _pattern(schema, ANY), _table_pattern(table)]
 
-            return [_pattern(catalog, ANY), _pattern(schema, ANY), _pattern(table, "[^$]*" if table.strip("*") else ANY)]
+
+        def _table_pattern(part):
+
+
+
+
+            if part[0] == '"' or "*" not in part or not part.strip("*"):
+                return _pattern(part, ANY)
+            if COPY.rstrip("_") in part:
+                return _pattern(part, "[^$]*")
+            in_name = _pattern(part, "*").replace("_", f"(?!{COPY})_").replace("*", f"(?:(?!{COPY})[^$])*")
+            return f"{in_name}(?:{COPY}[^$]*)?"
 
 
         def _pattern(part, wildcard):
@@ -14467,13 +14686,14 @@ Resources:
 
 
             def extended(rule):
+
+                table = ANCHOR.sub(lambda found: rf"(?=$|{COPY}|\$)" if found[1] else found[0], rule.get("table") or ANY)
                 privileges = [str(one).upper() for one in rule.get("privileges") or ()]
                 if "SELECT" in privileges and not (rule.get("filter") or rule.get("columns")):
-                    return [rule]
-                table = "(?:" + re.sub(r"(?<!\\)\$(?=$|[|)])", "", rule.get("table") or ANY) + ")"
+                    return [{**rule, "table": table} if "table" in rule else rule]
                 where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
-                metadata = {**where, "table": rf"{table}(__dbt_.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
-                return [metadata, {**rule, "table": f"{table}(__dbt_.*)?"}]
+                metadata = {**where, "table": rf"(?:{table})({COPY}.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
+                return [metadata, rule, {**rule, "table": f"(?:{table}){COPY}.*"}]
 
             if not sections.get("tables"):
                 return sections
@@ -14538,6 +14758,10 @@ Resources:
                 "impersonation": {"new_user": both, "allow": False},
             }
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/groups.py <<'EOF'
 
 
@@ -14726,10 +14950,6 @@ Resources:
 
             return CREDENTIALS.sub(r"\1\2***", text)
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/login.py <<'EOF'
 
 
@@ -15152,7 +15372,8 @@ Resources:
                 if version[1] != SCHEMA:
                     return f"{database} has a schema of version {version[1]}, not {SCHEMA}"
                 is_latin = re.search("'latin','[1-9]", answer)
-                return f"{database} cannot store all text: convert it as in docs/tables.md#utf-8-in-mysql" if is_latin else None
+                steps = "docs/reference/metastores.md#utf-8-in-mysql"
+                return f"{database} cannot store all text: convert it as in {steps}" if is_latin else None
             if re.search("'tables','[1-9]", answer):
                 return f"{database} has tables, but no schema of a metastore: name an empty database"
             if re.search('to database|Unknown database|database ".*does not exist', answer):
@@ -15613,6 +15834,10 @@ Resources:
             name, _, port = settings.https.partition(":")
             return f"{driver}://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/text.py <<'EOF'
 
 
@@ -15803,10 +16028,6 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -16808,6 +17029,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
@@ -16959,10 +17184,6 @@ Resources:
         def decommission(address):
             tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
         EOF
-  NodeScript7N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/aws.py <<'EOF'
 
 
@@ -17899,6 +18120,10 @@ Resources:
                 handler.setFormatter(form)
             log.setLevel(logging.INFO)
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/login_server.py <<'EOF'
 
 
@@ -18094,10 +18319,6 @@ Resources:
                 active == "active", int(shown["NRestarts"]), status, awaits_restart, shown["Result"] == "oom-kill"
             )
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/metadata.py <<'EOF'
 
 
@@ -18742,6 +18963,10 @@ Resources:
                 properties.strip(),
             )
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -19210,10 +19435,6 @@ Resources:
             except (NodeError, OSError):
                 return ""
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/waiting.py <<'EOF'
 
 
@@ -19735,6 +19956,10 @@ Resources:
                 self._silent_since = {heartbeat: self._silent_since.get(heartbeat, now) for heartbeat in heartbeats}
                 return sum(now - since >= SILENT_SECONDS for since in self._silent_since.values())
         EOF
+  NodeScript7Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/access.py <<'EOF'
 
 
@@ -20092,10 +20317,6 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -20696,6 +20917,10 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
+  NodeScript7R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/leaving.py <<'EOF'
 
 
@@ -20921,10 +21146,14 @@ Resources:
                 if not self._is_active():
                     self._listed = ""
                     return PollResult("a standby", "the active coordinator maintains tables", 2)
-                if (metadata := self._aws.resource_metadata("LogGroup")) is not None:
-                    self._listed = metadata.get("Maintenance", "")
+                self._read_list()
                 self._report()
                 return PollResult(self._listed or "no tables", "follow the stack's list", READ_SECONDS)
+
+            def _read_list(self):
+                if (metadata := self._aws.resource_metadata("LogGroup")) is not None:
+                    self._listed = metadata.get("Maintenance", "")
+                return metadata is not None
 
             def work(self):
                 if self._listed != self._listed_in_round:
@@ -20948,7 +21177,7 @@ Resources:
                     raise NodeError("this release of the engine is not supported")
                 listed = entries.parse(self._listed_in_round)
                 if any(entry.is_open() for entry in listed):
-                    session = Session(self._queries, self._obstacle, self._lacks_workers)
+                    session = Session(self._queries, self._obstacle, self._lacks_workers, self._read_list)
                     has_guard = self._settings.has_guard("table-folders")
                     nested = self._queries.trino.engine.supports("nested-equality-deletes")
                     Round(
@@ -21076,10 +21305,6 @@ Resources:
             with tolerated(f"{service} was not stopped"):
                 machine.stop(service)
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/preload.py <<'EOF'
 
 
@@ -21642,6 +21867,10 @@ Resources:
                 os.truncate(file, 0)
             return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
         EOF
+  NodeScript7S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/scaling.py <<'EOF'
 
 

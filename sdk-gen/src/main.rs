@@ -143,7 +143,7 @@ fn artifacts(target: Target) -> anyhow::Result<Vec<Artifact>> {
         artifacts.extend(reference::pages());
         artifacts.push(statuses::page());
         artifacts.push(engine_table::page()?);
-        let figures = std::fs::read_to_string(artifact::root().join("docs/cache.md"))?;
+        let figures = std::fs::read_to_string(artifact::root().join("docs/contributing/measurements.md"))?;
         artifacts.push(Artifact::new("docs/cache.svg", picture::cache_chart::of_page(&figures)?));
     }
     if wanted(Target::Permissions) {

@@ -12,7 +12,7 @@ from tests.world import PROJECT
 
 class Services(unittest.TestCase):
     def test_the_manual_converts_mysql_as_the_node_does(self) -> None:
-        self.assertIn("\n".join(metastore.MYSQL_TO_UTF8), (PROJECT / "docs/tables.md").read_text())
+        self.assertIn("\n".join(metastore.MYSQL_TO_UTF8), (PROJECT / "docs/reference/metastores.md").read_text())
 
     def test_unaccepted_connections_are_detected(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()):

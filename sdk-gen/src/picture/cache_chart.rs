@@ -1,4 +1,4 @@
-//! Draws a bar chart from the timings in `docs/cache.md`, so that the figures have a single source.
+//! Draws a bar chart from the timings in `measurements.md`, so that the figures have a single source.
 
 use anyhow::{Context, Result, ensure};
 
@@ -31,7 +31,7 @@ pub fn of_page(page: &str) -> Result<String> {
     let rows = |groups: &[Group]| groups.iter().map(|(_, bars)| BAR * bars.len() as u32 + GAP).sum::<u32>();
     let bottom = TOP + rows(&groups);
     let title = "Statement time with the cache, relative to no cache";
-    let mut canvas = Canvas::new(WIDTH, bottom + 8, title, "Bar chart of docs/cache.md: Hive tables, one worker.");
+    let mut canvas = Canvas::new(WIDTH, bottom + 8, title, "Bar chart of measurements.md: Hive tables, one worker.");
     canvas.text(16, 30, title, Style::Head, Anchor::Start);
     canvas.text(16, 50, "Hive tables on one worker. Shorter is faster.", Style::Small, Anchor::Start);
     let no_cache = LEFT + UNIT as u32;
@@ -61,11 +61,14 @@ fn groups(page: &str) -> Result<Vec<Group>> {
         let mut bars = Vec::new();
         for (series, cell) in cells.split('|').take(SERIES.len()).enumerate() {
             let Some(figure) = cell.split_whitespace().next().filter(|figure| *figure != "–") else { continue };
-            bars.push((series, figure.parse().with_context(|| format!("reading the row {name:?} of docs/cache.md"))?));
+            bars.push((
+                series,
+                figure.parse().with_context(|| format!("reading the row {name:?} of measurements.md"))?,
+            ));
         }
         groups.push((name.to_owned(), bars));
     }
-    ensure!(!groups.is_empty(), "docs/cache.md has no rows for Hive tables");
+    ensure!(!groups.is_empty(), "measurements.md has no rows for Hive tables");
     Ok(groups)
 }
 

@@ -1,5 +1,5 @@
 //! Cache benchmark: compares each mode with no cache and with local files, on the default Trino release. Results and
-//! byte counts are asserted. Times are only printed; `docs/cache.md` has those of one machine.
+//! byte counts are asserted. Times are only printed; `measurements.md` has those of one machine.
 
 pub mod cost;
 pub mod rounds;

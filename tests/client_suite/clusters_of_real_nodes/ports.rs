@@ -1,4 +1,4 @@
-//! A port scan of a cluster's own nodes, compared with the table in `docs/security.md`.
+//! A port scan of a cluster's own nodes, compared with the table in `docs/reference/ports.md`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
@@ -44,10 +44,10 @@ struct Row {
 }
 
 fn table(setup: Setup) -> Result<Vec<Row>> {
-    let page = std::fs::read_to_string(place::workspace().join("docs/security.md"))?;
+    let page = std::fs::read_to_string(place::workspace().join("docs/reference/ports.md"))?;
     let lines = page.lines().skip_while(|line| !line.starts_with("| port |")).take_while(|line| line.starts_with('|'));
     let rows: Vec<Vec<&str>> = lines.map(|line| line.trim_matches('|').split('|').map(str::trim).collect()).collect();
-    let [head, _, body @ ..] = &rows[..] else { bail!("docs/security.md has no table of ports") };
+    let [head, _, body @ ..] = &rows[..] else { bail!("docs/reference/ports.md has no table of ports") };
     let holds = |cell: &str| match cell {
         "yes" | "no" => Ok(cell == "yes"),
         "without a certificate" => Ok(!setup.has_certificate),

@@ -14,7 +14,7 @@ use starburst_tests::support::pulumi::{REGION, STACK};
 
 use super::repairs::warnings;
 
-const MANUAL: &str = include_str!("../../../docs/drift.md");
+const MANUAL: &str = include_str!("../../../docs/reference/drift-detection.md");
 const NOT_FOUND: &str = "not found";
 
 /// Together, these clusters have every resource that a new cluster can have.

@@ -184,7 +184,8 @@ def schema_problem(settings: MetastoreSettings, answer: str) -> str | None:
         if version[1] != SCHEMA:
             return f"{database} has a schema of version {version[1]}, not {SCHEMA}"
         is_latin = re.search("'latin','[1-9]", answer)
-        return f"{database} cannot store all text: convert it as in docs/tables.md#utf-8-in-mysql" if is_latin else None
+        steps = "docs/reference/metastores.md#utf-8-in-mysql"
+        return f"{database} cannot store all text: convert it as in {steps}" if is_latin else None
     if re.search("'tables','[1-9]", answer):
         return f"{database} has tables, but no schema of a metastore: name an empty database"
     if re.search('to database|Unknown database|database ".*does not exist', answer):

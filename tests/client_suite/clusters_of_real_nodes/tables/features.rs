@@ -168,7 +168,7 @@ pub fn check(cluster: &Cluster, connectors: &[&str], stores: &[Store]) -> Result
 
 #[test]
 fn the_manual_lists_each_limit() -> Result<()> {
-    let manual = std::fs::read_to_string(place::workspace().join("docs/tables.md"))?;
+    let manual = std::fs::read_to_string(place::workspace().join("docs/reference/metastores.md"))?;
     for (metastore, cause) in read()?.values().flatten().flat_map(|feature| &feature.limits) {
         let is_listed = manual.lines().any(|row| row.contains(&format!("`{metastore}`")) && row.contains(cause));
         ensure!(is_listed, "{metastore}: {cause}");

@@ -1,4 +1,4 @@
-//! Counts the metrics and alarms of the section `monitoring`. `docs/monitoring.md` lists them.
+//! Counts the metrics and alarms of the section `monitoring`. `docs/reference/charges.md` sums them up.
 
 use starburst_schema::Role;
 use starburst_schema::fields::monitoring::{ALARM_TOPIC_ARN, CLOUD_WATCH_METRICS};
