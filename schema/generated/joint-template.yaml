@@ -1453,7 +1453,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 5299c84f57a7e0606764a94492ea58d6ae0ef96b1af812b703908c9c5cdb32fd && exec bash node.sh boot
+        sha256sum node.sh | grep -q 9390f364ee634a82c8fa6cd8c4f5a907a59fbdb1713fb5b256e0d7090604e752 && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -4057,11 +4057,13 @@ Resources:
                 digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
                 is_current = digest == self.good.rules_sha256 and self.good.covers_copies
                 if not is_current and digest != self._refused_rules[0]:
-                    if refusal := rules_check.refusal(self._engine, text, self._node.home):
+                    refusal = rules_check.refusal(self._engine, text, self._node.home)
+                    extended = "" if refusal else _text(grants.covering_copies(json.loads(text)))
+
+                    if refusal := refusal or rules_check.refusal(self._engine, extended, self._node.home):
                         self._refused_rules = (digest, refusal)
                     else:
-                        self.good.rules, self.good.rules_sha256 = _text(grants.covering_copies(json.loads(text))), digest
-                        self.good.covers_copies = True
+                        self.good.rules, self.good.rules_sha256, self.good.covers_copies = extended, digest, True
                 if digest != self.good.rules_sha256:
                     raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
                 self.good.rules_source = source
@@ -5824,9 +5826,11 @@ Resources:
             "ReadOnlyIceberg": ICEBERG,
             "RenamedFields": ICEBERG,
             "RepeatedCommits": ICEBERG,
+            "SharedFiles": ICEBERG,
             "TableFolders": ICEBERG + DELTA,
             "TextFilters": ("mysql", "postgresql"),
             "UpdatedTimes": ICEBERG,
+            "Uuids": ICEBERG,
         }
 
         OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE, "YoungFiles": HIVE}
@@ -8621,6 +8625,10 @@ Resources:
             def jvm_options(self):
                 return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
 
+            def node_properties(self):
+
+                return {"deprecated.legacy-timestamp": "false"}
+
             def coordinator_properties(self):
 
                 hashing = {"node-scheduler.node-selection-hash-strategy": "CONSISTENT_HASHING"}
@@ -9524,7 +9532,10 @@ Resources:
                 }
                 Map<?, ?> properties = call.argument(Map.class);
 
-                table(properties).ifPresent(source -> call.argument(ConnectorAccessControl.class).checkCanTruncateTable(null, source));
+                if (table(properties).isPresent()) {
+                    call.argument(ConnectorAccessControl.class).checkCanTruncateTable(null, table(properties).get());
+                    checkMayTakeOver(session, catalog, table(properties).get());
+                }
                 if (!locations(properties).isEmpty()) {
                     checkLocations(session, catalog, subject(call, session), properties);
                 }
@@ -9550,9 +9561,16 @@ Resources:
                         throw new AccessDeniedException("Cannot call " + procedure + " for the table " + catalog + "." + table.get());
                     }
                     checkLocations((ConnectorSession) fromEngine.get(0), catalog, table.get(), arguments);
-                    if (procedure.equals("migrate") && !mayUse((ConnectorSession) fromEngine.get(0), catalog, table.get(), "*")) {
-                        throw new AccessDeniedException("Cannot call migrate, which takes a table from another catalog. It needs `locations: [\"*\"]` in a write grant");
+                    if (procedure.equals("migrate")) {
+                        checkMayTakeOver((ConnectorSession) fromEngine.get(0), catalog, table.get());
                     }
+                }
+            }
+
+
+            private static void checkMayTakeOver(ConnectorSession session, String catalog, SchemaTableName name) throws Throwable {
+                if (!mayUse(session, catalog, name, "*")) {
+                    throw new AccessDeniedException("Cannot take over the files of " + name + ". That needs `locations: [\"*\"]` in a write grant");
                 }
             }
 
@@ -10332,6 +10350,24 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/SharedFiles.java <<'EOF'
+
+        final class SharedFiles extends Guard {
+            private static final String PROPERTY = "iceberg.add-files-procedure.enabled";
+
+            SharedFiles() {
+                super("getTableHandleForExecute");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                boolean isEnabled = Boolean.parseBoolean(String.valueOf(call.catalog.get(PROPERTY)));
+                if (!isEnabled && call.argument(String.class).equalsIgnoreCase("add_files_from_table")) {
+                    throw refusal("Both tables would have the same files, and dropping one would empty the other. Copy the rows with INSERT, or set " + PROPERTY);
+                }
+            }
+        }
+        EOF
         cat >starburst_node/guards/TableFolders.java <<'EOF'
         import io.trino.spi.connector.*;
         import io.trino.spi.type.BigintType;
@@ -10598,6 +10634,42 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/Uuids.java <<'EOF'
+        import com.facebook.presto.common.type.Type;
+        import com.facebook.presto.spi.*;
+        import com.facebook.presto.spi.connector.ConnectorMetadata;
+
+
+        final class Uuids extends Guard {
+            Uuids() {
+                super("getColumnHandles", "beginCreateTable");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                for (var column : table(call).getColumns()) {
+                    if (hasUuid(column.getType())) {
+                        throw refusal("PrestoDB would reverse the bytes of the UUIDs in the column " + column.getName() + ". Use Trino, or varchar");
+                    }
+                }
+            }
+
+            private static ConnectorTableMetadata table(Call call) {
+                if (call.name().equals("beginCreateTable")) {
+                    return call.argument(ConnectorTableMetadata.class);
+                }
+                return ((ConnectorMetadata) call.target).getTableMetadata(call.argument(ConnectorSession.class), call.argument(ConnectorTableHandle.class));
+            }
+
+            private static boolean hasUuid(Type type) {
+                return type.getTypeSignature().getBase().equals("uuid") || type.getTypeParameters().stream().anyMatch(Uuids::hasUuid);
+            }
+        }
+        EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/guards/YoungFiles.java <<'EOF'
         import com.amazonaws.Request;
         import com.amazonaws.Response;
@@ -10641,10 +10713,6 @@ Resources:
         cat >starburst_node/maintenance/__init__.py <<'EOF'
 
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/maintenance/entries.py <<'EOF'
 
 
@@ -10761,6 +10829,7 @@ Resources:
                 *,
                 has_folder_guard,
                 reads_nested_deletes= False,
+                may_delete= True,
             ):
                 self._session = session
                 self._entries = entries
@@ -10768,6 +10837,7 @@ Resources:
                 self._is_managed_by_aws = is_managed_by_aws
                 self._has_folder_guard = has_folder_guard
                 self._reads_nested_deletes = reads_nested_deletes
+                self._may_delete = may_delete
                 self._folders: dict[Table, str] | NodeError | None = None
 
             def run(self):
@@ -10805,7 +10875,7 @@ Resources:
                         self._compact(table, state, change)
                     if not (entry.expire_days or entry.orphan_days):
                         state.cleaning_problem = ""
-                    elif time.time() >= state.clean_at:
+                    elif self._may_delete and time.time() >= state.clean_at:
                         self._clean(table, state, change)
                 except GiveWayError as reason:
                     state.waits = str(reason)
@@ -11985,6 +12055,7 @@ Resources:
         hive-columns HiveColumns - trino prestodb prestosql
         table-folders TableFolders - trino:440-
         table-folders NestedFolders - trino:440-
+        table-folders SharedFiles - trino:460-
         table-folders ExternalPartitions - trino:440-
         table-folders TracingFileSystemFactory - trino:440-
         table-folders OrphanFiles - prestodb
@@ -12001,6 +12072,7 @@ Resources:
         iceberg-evolution RenamedFields - prestodb
         iceberg-evolution PartitionColumns 28147 prestodb
         iceberg-updates UpdatedTimes - prestodb
+        parquet-types Uuids 28513 prestodb:290-
         text-filters TextFilters - prestodb
 
         # Not bugs, but limits of access that the engines cannot express.
@@ -12682,7 +12754,7 @@ Resources:
         from starburst_node import paths
         from starburst_node.constants import PROXY_FIRST_PORT
         from starburst_node.facts import Place, Slot
-        from starburst_node.render import properties
+        from starburst_node.render import properties, spooling
 
         FOLDER = paths.RUN / "proxy"
         CERTIFICATE = FOLDER / "tls.pem"
@@ -12707,7 +12779,8 @@ Resources:
         READERS, READER_SECONDS = "readers", 45
 
 
-        RECENT_CLIENTS, RECENT_SECONDS = "recent-clients", 900
+        DOWNLOADS, DOWNLOAD_SECONDS = "downloads", 300
+        RECENT_CLIENTS, RECENT_SECONDS = "recent-clients", 60 * spooling.PATIENCE_MINUTES
         HOLD_SECONDS = 300
         STOP_SECONDS = 10
         MAX_CONNECTIONS = 8000
@@ -12799,6 +12872,8 @@ Resources:
                 f"stick-table type ip size {2 * MAX_CONNECTIONS} expire 1m store conn_cur",
                 f"backend {READERS}",
                 f"stick-table type integer size 1 expire {READER_SECONDS}s",
+                f"backend {DOWNLOADS}",
+                f"stick-table type integer size 1 expire {DOWNLOAD_SECONDS}s",
                 f"backend {RECENT_CLIENTS}",
                 f"stick-table type ip size {2 * MAX_CONNECTIONS} expire {RECENT_SECONDS}s",
                 "frontend hold",
@@ -12897,7 +12972,7 @@ Resources:
                 f"acl reads_result path_reg '{RESULT}'",
                 f"acl is_recent src,in_table({RECENT_CLIENTS})",
                 f"http-request track-sc1 int(1) table {READERS} if reads_result !is_forwarded",
-                f"http-request track-sc1 int(1) table {READERS} if is_recent {{ path_beg /v1/spooled/ }}",
+                f"http-request track-sc1 int(1) table {DOWNLOADS} if is_recent {{ path_beg /v1/spooled/ }}",
                 f"http-request track-sc2 src table {RECENT_CLIENTS} if reads_result !is_forwarded",
                 f"use_backend %[var(txn.target)]-{scheme} if is_forwarded is_of_client",
                 f"use_backend %[var(txn.target)]-{scheme}-spooled if is_forwarded {{ path_beg /v1/spooled/ }}",
@@ -13088,7 +13163,7 @@ Resources:
         def has_readers():
 
             with contextlib.suppress(NodeError):
-                return "key=" in _command(f"show table {config.READERS}")
+                return any("key=" in _command(f"show table {table}") for table in (config.READERS, config.DOWNLOADS))
             return False
 
 
@@ -14505,6 +14580,10 @@ Resources:
             found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
             return found[1] if found else None
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/grants.py <<'EOF'
 
 
@@ -14684,20 +14763,37 @@ Resources:
 
 
 
-
-            def extended(rule):
-
-                table = ANCHOR.sub(lambda found: rf"(?=$|{COPY}|\$)" if found[1] else found[0], rule.get("table") or ANY)
-                privileges = [str(one).upper() for one in rule.get("privileges") or ()]
-                if "SELECT" in privileges and not (rule.get("filter") or rule.get("columns")):
-                    return [{**rule, "table": table} if "table" in rule else rule]
-                where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
-                metadata = {**where, "table": rf"(?:{table})({COPY}.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
-                return [metadata, rule, {**rule, "table": f"(?:{table}){COPY}.*"}]
-
             if not sections.get("tables"):
                 return sections
-            return sections | {"tables": [one for rule in sections["tables"] for one in extended(rule)]}
+            return sections | {"tables": [one for rule in sections["tables"] for one in _for_all_names(_hiding_paths(rule))]}
+
+
+        def _for_all_names(rule):
+            written, metadata = rule.get("table") or ANY, rf"\$(?:{'|'.join(METADATA_TABLES)})"
+            may_select = "SELECT" in [str(one).upper() for one in rule.get("privileges") or ()]
+            shows_all = may_select and not (rule.get("filter") or rule.get("columns"))
+            where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
+            of_metadata = rule if shows_all else {**where, "privileges": []}
+            if written == ANY:
+                return [rule] if shows_all else [{**of_metadata, "table": ANY + metadata}, rule]
+
+            own = ANCHOR.sub(lambda found: rf"(?=$|{COPY}|\$)" if found[1] else found[0], written)
+
+            keeps_matches = not may_select or any(part in written for part in (COPY.rstrip("_"), r"\$", "[$]"))
+            return [
+                {**of_metadata, "table": f"(?!.*{COPY})(?:{own}){metadata}"},
+                {**of_metadata, "table": f"(?:{own}){COPY}.*{metadata}"},
+                {**rule, "table": f"(?:{own}){COPY}.*"},
+                rule if keeps_matches else {**rule, "table": f"(?!.*{COPY}|.*{metadata}$)(?:{written})"},
+            ]
+
+
+        def _hiding_paths(rule):
+
+            columns = rule.get("columns") or []
+            named = {column.get("name") for column in columns}
+            hidden = [{"name": name, "allow": False} for name in ("$path", "$partition") if name not in named]
+            return {**rule, "columns": columns + hidden} if columns else rule
 
 
         def needing_groups(sections):
@@ -14758,10 +14854,6 @@ Resources:
                 "impersonation": {"new_user": both, "allow": False},
             }
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/groups.py <<'EOF'
 
 
@@ -15512,6 +15604,10 @@ Resources:
 
             return text in (login.authenticator(), _access_control())
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/properties.py <<'EOF'
 
 
@@ -15772,6 +15868,8 @@ Resources:
         MANAGER = "spooling-manager.properties"
         MODES = {"coordinator": "COORDINATOR_PROXY", "storage": "STORAGE"}
 
+        PATIENCE_MINUTES = 30
+
 
         def location(settings):
             return settings.spooling and settings.spooling.removesuffix("/") + "/"
@@ -15783,6 +15881,8 @@ Resources:
                 "protocol.spooling.enabled": "true",
                 "protocol.spooling.shared-secret-key": login.key(shared_secret, "spooling"),
                 "protocol.spooling.retrieval-mode": MODES[settings.spooling_mode],
+                "query.client.timeout": f"{PATIENCE_MINUTES}m",
+                "query.min-expire-age": f"{PATIENCE_MINUTES}m",
             }
 
 
@@ -15834,10 +15934,6 @@ Resources:
             name, _, port = settings.https.partition(":")
             return f"{driver}://{SUPERSET_USER}:{PASSWORD_MASK}@{name or client_address}:{port}{catalog}"
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/text.py <<'EOF'
 
 
@@ -16756,6 +16852,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/ExchangeMarkers.java <<'EOF'
         import java.util.ResourceBundle;
         import software.amazon.awssdk.core.SdkRequest;
@@ -17029,10 +17129,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/__init__.py <<'EOF'
 
         EOF
@@ -17709,6 +17805,10 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -18120,10 +18220,6 @@ Resources:
                 handler.setFormatter(form)
             log.setLevel(logging.INFO)
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/login_server.py <<'EOF'
 
 
@@ -18778,6 +18874,10 @@ Resources:
                 return ""
             return text if text.isascii() else ""
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/secrets.py <<'EOF'
 
 
@@ -18963,10 +19063,6 @@ Resources:
                 properties.strip(),
             )
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/trino.py <<'EOF'
 
 
@@ -19714,6 +19810,10 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
+  NodeScript7Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -19956,10 +20056,6 @@ Resources:
                 self._silent_since = {heartbeat: self._silent_since.get(heartbeat, now) for heartbeat in heartbeats}
                 return sum(now - since >= SILENT_SECONDS for since in self._silent_since.values())
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/access.py <<'EOF'
 
 
@@ -20671,6 +20767,10 @@ Resources:
                         self._node.report(self._reported)
                 return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
         EOF
+  NodeScript7R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/duty.py <<'EOF'
 
 
@@ -20917,10 +21017,6 @@ Resources:
                     self._has_reported = False
                 return PollResult(f"the services {', '.join(self._answers)}", decision.reason, 2)
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/leaving.py <<'EOF'
 
 
@@ -21111,7 +21207,7 @@ Resources:
         from starburst_node import catalog_files, paths
         from starburst_node.constants import MAINTENANCE_REPORT_SECONDS
         from starburst_node.errors import NodeError
-        from starburst_node.maintenance import entries
+        from starburst_node.maintenance import entries, tables
         from starburst_node.maintenance.rounds import Round, State
         from starburst_node.maintenance.session import Session, StopError
         from starburst_node.maintenance.tables import Table
@@ -21137,7 +21233,7 @@ Resources:
                 self._is_active = is_active
                 self._listed = self._listed_in_round = self._problem = self._waits = self._reported = ""
                 self._states: dict[Table, State] = {}
-                self._round_at = self._report_at = 0.0
+                self._round_at = self._report_at = self._delete_at = 0.0
 
             def duties(self):
                 return {"maintenance list": self.read_list, "maintenance": self.work}
@@ -21158,6 +21254,8 @@ Resources:
             def work(self):
                 if self._listed != self._listed_in_round:
                     self._listed_in_round, self._states, self._round_at = self._listed, {}, 0
+
+                    self._delete_at = time.monotonic() + tables.DAY_SECONDS / 8
                 if self._listed and time.monotonic() >= self._round_at:
                     try:
                         self._waits = ""
@@ -21178,10 +21276,14 @@ Resources:
                 listed = entries.parse(self._listed_in_round)
                 if any(entry.is_open() for entry in listed):
                     session = Session(self._queries, self._obstacle, self._lacks_workers, self._read_list)
-                    has_guard = self._settings.has_guard("table-folders")
-                    nested = self._queries.trino.engine.supports("nested-equality-deletes")
                     Round(
-                        session, listed, self._states, _is_s3_tables, has_folder_guard=has_guard, reads_nested_deletes=nested
+                        session,
+                        listed,
+                        self._states,
+                        _is_s3_tables,
+                        has_folder_guard=self._settings.has_guard("table-folders"),
+                        reads_nested_deletes=self._queries.trino.engine.supports("nested-equality-deletes"),
+                        may_delete=time.monotonic() >= self._delete_at,
                     ).run()
 
             def _obstacle(self):
@@ -21593,6 +21695,10 @@ Resources:
             count = "1 restart" if len(recent) == 1 else f"{len(recent)} restarts"
             return f"{record.last} at {time.strftime('%H:%M', time.gmtime(recent[-1]))} UTC ({count} {WITHIN_AN_HOUR})"
         EOF
+  NodeScript7S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/run.py <<'EOF'
 
 
@@ -21867,10 +21973,6 @@ Resources:
                 os.truncate(file, 0)
             return PollResult(f"{len(large)} large logs", "emptied the large logs" if large else "keep the logs", 2)
         EOF
-  NodeScript7S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/scaling.py <<'EOF'
 
 

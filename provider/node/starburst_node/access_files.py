@@ -349,11 +349,13 @@ class AccessFiles:
         digest = hashlib.sha256(text.encode(errors="replace")).hexdigest()
         is_current = digest == self.good.rules_sha256 and self.good.covers_copies
         if not is_current and digest != self._refused_rules[0]:
-            if refusal := rules_check.refusal(self._engine, text, self._node.home):
+            refusal = rules_check.refusal(self._engine, text, self._node.home)
+            extended = "" if refusal else _text(grants.covering_copies(json.loads(text)))
+            # A pattern with an unclosed quotation or a comment is valid only on its own.
+            if refusal := refusal or rules_check.refusal(self._engine, extended, self._node.home):
                 self._refused_rules = (digest, refusal)
             else:
-                self.good.rules, self.good.rules_sha256 = _text(grants.covering_copies(json.loads(text))), digest
-                self.good.covers_copies = True
+                self.good.rules, self.good.rules_sha256, self.good.covers_copies = extended, digest, True
         if digest != self.good.rules_sha256:
             raise NodeError(f"Trino refuses the rules: {self._refused_rules[1]}")
         self.good.rules_source = source

@@ -21,6 +21,7 @@ TRINO = releases.trino(483)
 CACHE = "io/trino/filesystem/cache/CacheFileSystemFactory.class"
 GLUE = "GlueWrites=read-only-glue"
 HIVE_FOLDERS = ["NestedFolders=table-folders", "ExternalPartitions=table-folders", GLUE]
+SHARED = "SharedFiles=table-folders"
 FOLDERS = ["TableFolders=table-folders", "NestedFolders=table-folders"]
 TRACING = "io/trino/filesystem/tracing/TracingFileSystemFactory.class"
 PARQUET = "com/facebook/presto/parquet/PrimitiveField.class"
@@ -101,7 +102,7 @@ class Placement(WithPackage):
     def test_coordinators_guard_each_connector(self):
         self.boot()
         self.assertEqual(self.listed("hive"), ["HiveColumns=hive-columns", *HIVE_FOLDERS])
-        self.assertEqual(self.listed("iceberg"), [*FOLDERS, "RepeatedCommits=repeated-commits", GLUE])
+        self.assertEqual(self.listed("iceberg"), [*FOLDERS, SHARED, "RepeatedCommits=repeated-commits", GLUE])
         self.assertEqual(self.listed("delta-lake"), [*FOLDERS, "DeletionVectors=deletion-vectors", GLUE])
         self.assertEqual(self.entry("plugin/hive/trino-services.jar", SERVICES.format(TRINO.spi)), "GuardedAPlugin\n")
         self.assertIn("GuardedAPlugin extends io.a.APlugin", self.javac.call_args.args[2]["GuardedAPlugin"])
@@ -117,7 +118,7 @@ class Placement(WithPackage):
         self.boot(engine=releases.trino(484))
         self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", CACHE), "old")
         self.assertEqual(self.entry("lib/io.trino_trino-main-483.jar", RULES[0]), "old")
-        self.assertEqual(self.listed("iceberg"), [*FOLDERS, GLUE])
+        self.assertEqual(self.listed("iceberg"), [*FOLDERS, SHARED, GLUE])
         self.assertEqual(self.entry("plugin/iceberg/trino-filesystem-483.jar", TRACING), "new")
 
     def test_iceberg_commits_are_conditional_or_refused(self):
@@ -126,6 +127,7 @@ class Placement(WithPackage):
             "RenamedFields=iceberg-evolution",
             "PartitionColumns=iceberg-evolution",
             "UpdatedTimes=iceberg-updates",
+            "Uuids=parquet-types",
         ]
         for engine, handlers, guards in [
             (engines.create("prestodb", 296), ["GlueCommits"], [orphans, "ConcurrentDeletes=iceberg-commits", *others]),

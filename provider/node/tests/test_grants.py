@@ -65,10 +65,12 @@ class OtherNames(TestCase):
 
     def test_an_earlier_rule_for_all_other_tables_does_not_show_the_copies(self):
         masked = {"table": "customers", "privileges": ["SELECT"], "columns": [{"name": "ssn", "mask": "''"}]}
-        rules = grants.covering_copies({"tables": [{"table": "(?!customers$).*", "privileges": ["SELECT"]}, masked]})
-        self.assertIn("columns", first(rules["tables"], "customers__dbt_tmp"))
-        self.assertEqual(first(rules["tables"], "customers$files")["privileges"], [])
-        self.assertEqual(first(rules["tables"], "orders$files")["privileges"], ["SELECT"])
+        for earlier in ("(?!customers$).*", ".*(?<!customers)", "customers_.*|orders"):
+            rules = grants.covering_copies({"tables": [{"table": earlier, "privileges": ["SELECT"]}, masked]})["tables"]
+            hidden = [column["name"] for column in first(rules, "customers__dbt_tmp")["columns"]]
+            self.assertEqual(hidden, ["ssn", "$path", "$partition"])
+            names = ("customers$files", "customers__dbt_tmp$files", "orders$files")
+            self.assertEqual([first(rules, name)["privileges"] for name in names], [[], [], ["SELECT"]], earlier)
 
     def test_a_wildcard_matches_no_copy_of_another_table(self):
         rule = grants.rules([{"user": "ada", "tables": "lake.sales.orders_*", "allow": "write"}])["tables"][0]

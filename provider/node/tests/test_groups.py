@@ -15,7 +15,9 @@ class Members(OnCoordinator):
         self.patch("starburst_node.paths.TRINO_ETC", new=self.home)
         files.write(self.home / access.GROUP_PROVIDER, str(login.GROUPS))
         self.download = self.patch("starburst_node.access_files.Downloads").return_value.text
-        self.patch("starburst_node.system.rules_check.refusal", side_effect=lambda _, text, __: text.strip("{}"))
+        self.patch(
+            "starburst_node.system.rules_check.refusal", side_effect=lambda _, text, __: "" if text[0] == "{" else text
+        )
         self.assertEqual(self.take({"bi": ["ada", "ben", "eve"]}), "bi:ada,ben,eve\n")
 
     def take(self, groups, rules="", grants=""):

@@ -198,6 +198,25 @@ class GivingWay(OnNode):
             report = (self.home / "maintenance.log").read_text().splitlines()[-1]
             self.assertEqual(bool(json.loads(report)["waits"]), waits)
 
+    def test_a_new_list_deletes_nothing_for_three_hours(self):
+        clock, started = self.patch("time.monotonic"), self.patch("starburst_node.watch.maintenance.Round")
+        self.patch("starburst_node.paths.LOGS", new=self.home)
+        duty = maintenance.Maintenance(self.node, COORDINATOR, mock.Mock(), lambda: True)
+        for hour, pattern, may_delete in [
+            (0, "a.*.*", False),
+            (2, "a.*.*", False),
+            (3, "a.*.*", True),
+            (4, "*.*.*", False),
+        ]:
+            metadata = json.dumps({"Maintenance": json.dumps([{"tables": pattern}])})
+            self.aws.answers["describe-stack-resource"] = {
+                "StackResourceDetail": {"ResourceStatus": "", "Metadata": metadata}
+            }
+            clock.return_value = hour * 3600
+            duty.read_list()
+            duty.work()
+            self.assertEqual(started.call_args.kwargs["may_delete"], may_delete, hour)
+
 
 class Report(OnNode):
     def test_problems_stay_in_a_report_that_is_cut(self):

@@ -4,7 +4,9 @@
 use std::collections::BTreeSet;
 
 use starburst_core::cluster::guard::{self, PlannedFiles, Successor};
-use starburst_core::cluster::{self, Context, Inputs, Plan, PreviewUse, Previewed, Prior, Replaces, Requester};
+use starburst_core::cluster::{
+    self, Context, Inputs, Pending, Plan, PreviewUse, Previewed, Prior, Replaces, Requester,
+};
 use starburst_core::failure::{Failure, Message, Violation};
 use starburst_core::path::Path;
 use starburst_core::time::Millis;
@@ -86,10 +88,10 @@ async fn try_plan(provider: &Provider, request: &wire::Request) -> Result<wire::
     let usage = provider.preview_use(prior.as_ref().map_or("", |prior| prior.id.as_str()));
     let replaces = replaced_stack.map_or(Replaces::Unknown, |stack| Replaces::Only(BTreeSet::from([stack])));
     let options = PreviewOptions { timeout, replaces, forced, usage };
-    let is_only_repair = change.upgrades_for_repair() || change.only_reports_loss();
+    let only_warns = change.upgrades_for_repair() || change.pending.contains(&Pending::Loss);
     let (previewed, refusals) = match preview(provider, prior.as_ref(), &checked.inputs, &change, options).await {
         // A destroy starts with this plan, and needs neither an upgrade nor a recovery. An apply is still refused.
-        Err(errors) if is_only_repair && usage != PreviewUse::Again => (None, errors),
+        Err(errors) if only_warns && usage != PreviewUse::Again => (None, errors),
         Err(mut found) => {
             diagnostics::name_stack(&mut found, &checked.inputs, prior.as_ref().map(|prior| prior.id.as_str()));
             return Err(found);

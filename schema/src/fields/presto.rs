@@ -329,7 +329,10 @@ pub const GUARD_RISKS: [(&str, &str); 18] = [
     ("transactional-tables", "PrestoDB shows transactional (ACID) Hive tables as empty"),
     ("hive-buckets", "other engines miss rows that PrestoDB inserts into a table with bucketing_version=2"),
     ("partition-projection", "PrestoDB shows tables with Athena's partition projection as empty"),
-    ("parquet-types", "PrestoDB misreads Parquet's nanoseconds, and decimals of another scale than the column's"),
+    (
+        "parquet-types",
+        "PrestoDB misreads Parquet's nanoseconds and UUIDs, and decimals of another scale than the column's",
+    ),
     ("iceberg-evolution", "PrestoDB misreads an Iceberg table after some renames, and after a new partition field"),
     ("iceberg-updates", "PrestoDB's UPDATE cuts the microseconds of other columns in an Iceberg table"),
     ("text-filters", "PrestoDB lets MySQL and PostgreSQL compare text by their own collation, which loses rows"),

@@ -42,7 +42,7 @@ fn prestodb_from_its_archive() -> Result<()> {
             step("catalogs", || catalogs::work(&cluster, &output));
             step("decimals", || guards::decimals_keep_their_value(&cluster));
             step("renamed-fields", || guards::a_renamed_field_is_not_null(&cluster));
-            step("orphans", || guards::no_orphans_are_removed(&cluster));
+            step("timestamps", || guards::timestamps_have_no_zone(&cluster));
             step("text-filters", || guards::text_is_compared_by_the_engine(&cluster));
             step("mysql-tls", || catalogs::mysql_requires_tls(&cluster, mariadb));
         })

@@ -381,6 +381,22 @@ fn a_deleted_group_gets_the_new_type_and_stack_policy() -> Result<()> {
 }
 
 #[test]
+fn a_recovery_replaces_no_node_while_another_secret_is_gone() -> Result<()> {
+    let without_superset = Program::default().with("alluxio.secretProperties", json!({ "alluxio.a.key": "made-up" }));
+    let program = without_superset.with("superset.enabled", true);
+    for other in ["SharedSecret", "NodeSecrets"] {
+        with_cluster(&program, |client, outside| {
+            outside.delete("SupersetPassword")?;
+            outside.delete(other)?;
+            client.refresh(&program)?.success()?;
+            let rolling = without_superset.with("ec2.workerInstanceType", "m5.xlarge");
+            client.apply(&rolling)?.refused("SB4011")?.shows(&format!("{other} (arn:")).map(drop)
+        })?;
+    }
+    Ok(())
+}
+
+#[test]
 fn a_recovery_does_not_touch_a_deleted_group() -> Result<()> {
     let program = Program::default().with("superset.enabled", true);
     with_cluster(&program, |client, outside| {

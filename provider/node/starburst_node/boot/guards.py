@@ -29,9 +29,11 @@ OF_CONNECTORS = {
     "ReadOnlyIceberg": ICEBERG,
     "RenamedFields": ICEBERG,
     "RepeatedCommits": ICEBERG,
+    "SharedFiles": ICEBERG,
     "TableFolders": ICEBERG + DELTA,
     "TextFilters": ("mysql", "postgresql"),
     "UpdatedTimes": ICEBERG,
+    "Uuids": ICEBERG,
 }
 # Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
 OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE, "YoungFiles": HIVE}

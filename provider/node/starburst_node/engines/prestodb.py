@@ -43,6 +43,10 @@ class PrestoDbEngine(Engine):
     def jvm_options(self) -> list[str]:
         return [*OPENS, *opens(MORE_OPENS), KERBEROS] if self.java >= 17 else []
 
+    def node_properties(self) -> dict[str, object]:
+        # Otherwise a client's time zone shifts each timestamp, and an Iceberg row can get the wrong partition.
+        return {"deprecated.legacy-timestamp": "false"}
+
     def coordinator_properties(self) -> dict[str, object]:
         # With the default strategy, one more worker moves almost every file to another cache.
         hashing = {"node-scheduler.node-selection-hash-strategy": "CONSISTENT_HASHING"}

@@ -50,7 +50,10 @@ final class GrantedLocations extends Guard {
         }
         Map<?, ?> properties = call.argument(Map.class);
         // The table of add_files_from_table. The other table then owns its files.
-        table(properties).ifPresent(source -> call.argument(ConnectorAccessControl.class).checkCanTruncateTable(null, source));
+        if (table(properties).isPresent()) {
+            call.argument(ConnectorAccessControl.class).checkCanTruncateTable(null, table(properties).get());
+            checkMayTakeOver(session, catalog, table(properties).get());
+        }
         if (!locations(properties).isEmpty()) {
             checkLocations(session, catalog, subject(call, session), properties);
         }
@@ -76,9 +79,16 @@ final class GrantedLocations extends Guard {
                 throw new AccessDeniedException("Cannot call " + procedure + " for the table " + catalog + "." + table.get());
             }
             checkLocations((ConnectorSession) fromEngine.get(0), catalog, table.get(), arguments);
-            if (procedure.equals("migrate") && !mayUse((ConnectorSession) fromEngine.get(0), catalog, table.get(), "*")) {
-                throw new AccessDeniedException("Cannot call migrate, which takes a table from another catalog. It needs `locations: [\"*\"]` in a write grant");
+            if (procedure.equals("migrate")) {
+                checkMayTakeOver((ConnectorSession) fromEngine.get(0), catalog, table.get());
             }
+        }
+    }
+
+    /** The Hive table belongs to another catalog, whose grants this one cannot check. */
+    private static void checkMayTakeOver(ConnectorSession session, String catalog, SchemaTableName name) throws Throwable {
+        if (!mayUse(session, catalog, name, "*")) {
+            throw new AccessDeniedException("Cannot take over the files of " + name + ". That needs `locations: [\"*\"]` in a write grant");
         }
     }
 

@@ -50,6 +50,7 @@ class Round:
         *,
         has_folder_guard: bool,
         reads_nested_deletes: bool = False,
+        may_delete: bool = True,
     ) -> None:
         self._session = session
         self._entries = entries
@@ -57,6 +58,7 @@ class Round:
         self._is_managed_by_aws = is_managed_by_aws
         self._has_folder_guard = has_folder_guard
         self._reads_nested_deletes = reads_nested_deletes
+        self._may_delete = may_delete
         self._folders: dict[Table, str] | NodeError | None = None
 
     def run(self) -> None:
@@ -94,7 +96,7 @@ class Round:
                 self._compact(table, state, change)
             if not (entry.expire_days or entry.orphan_days):
                 state.cleaning_problem = ""
-            elif time.time() >= state.clean_at:
+            elif self._may_delete and time.time() >= state.clean_at:
                 self._clean(table, state, change)
         except GiveWayError as reason:
             state.waits = str(reason)

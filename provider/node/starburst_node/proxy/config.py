@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from starburst_node import paths
 from starburst_node.constants import PROXY_FIRST_PORT
 from starburst_node.facts import Place, Slot
-from starburst_node.render import properties
+from starburst_node.render import properties, spooling
 
 FOLDER = paths.RUN / "proxy"
 CERTIFICATE = FOLDER / "tls.pem"
@@ -35,9 +35,10 @@ RESULT = "^/v1/statement/(queued|executing)/([0-9]+_){3}[a-z0-9]{5}(/[a-z0-9]+){
 # A table that has an entry while clients ask for this engine's results. During a download of spooled segments, JDBC
 # sends a heartbeat every 30 seconds.
 READERS, READER_SECONDS = "readers", 45
-# The Python client sends none, and a segment's URL does not name its query. So any download counts from the addresses
-# that asked for results, for as long as Trino keeps a finished query by default.
-RECENT_CLIENTS, RECENT_SECONDS = "recent-clients", 900
+# The Python client sends none, and can need minutes for the rows of one segment. A segment's URL does not name its
+# query, so any download counts from the addresses that asked for results, for as long as Trino waits for them.
+DOWNLOADS, DOWNLOAD_SECONDS = "downloads", 300
+RECENT_CLIENTS, RECENT_SECONDS = "recent-clients", 60 * spooling.PATIENCE_MINUTES
 HOLD_SECONDS = 300
 STOP_SECONDS = 10
 MAX_CONNECTIONS = 8000
@@ -129,6 +130,8 @@ def render(
         f"stick-table type ip size {2 * MAX_CONNECTIONS} expire 1m store conn_cur",
         f"backend {READERS}",
         f"stick-table type integer size 1 expire {READER_SECONDS}s",
+        f"backend {DOWNLOADS}",
+        f"stick-table type integer size 1 expire {DOWNLOAD_SECONDS}s",
         f"backend {RECENT_CLIENTS}",
         f"stick-table type ip size {2 * MAX_CONNECTIONS} expire {RECENT_SECONDS}s",
         "frontend hold",
@@ -227,7 +230,7 @@ def _routing(scheme: str, best_scheme: str) -> list[str]:
         f"acl reads_result path_reg '{RESULT}'",
         f"acl is_recent src,in_table({RECENT_CLIENTS})",
         f"http-request track-sc1 int(1) table {READERS} if reads_result !is_forwarded",
-        f"http-request track-sc1 int(1) table {READERS} if is_recent {{ path_beg /v1/spooled/ }}",
+        f"http-request track-sc1 int(1) table {DOWNLOADS} if is_recent {{ path_beg /v1/spooled/ }}",
         f"http-request track-sc2 src table {RECENT_CLIENTS} if reads_result !is_forwarded",
         f"use_backend %[var(txn.target)]-{scheme} if is_forwarded is_of_client",
         f"use_backend %[var(txn.target)]-{scheme}-spooled if is_forwarded {{ path_beg /v1/spooled/ }}",

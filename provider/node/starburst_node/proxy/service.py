@@ -118,7 +118,7 @@ def route_new_queries(target: str) -> None:
 def has_readers() -> bool:
     """Without a proxy, no client can read."""
     with contextlib.suppress(NodeError):
-        return "key=" in _command(f"show table {config.READERS}")
+        return any("key=" in _command(f"show table {table}") for table in (config.READERS, config.DOWNLOADS))
     return False
 
 

@@ -171,25 +171,42 @@ def for_guards(grants: Iterable[Grant], admins: Iterable[Grant]) -> str:
 
 
 def covering_copies(sections: Rules) -> Rules:
-    """Extends each rule that hides rows or columns to the other names under which a table shows them.
+    """Lets a table's own name choose the rule for its metadata tables, and for dbt's copies of it.
 
-    Metadata tables such as `orders$files` have the values at the bounds of each column, and dbt's copies have all rows.
+    Metadata tables such as `orders$files` have the values at the bounds of each column, and the copies have all rows.
     Every other name gets the same rule as before.
     """
-
-    def extended(rule: Rules) -> list[Rules]:
-        # A table's own name also ends where such a suffix starts.
-        table = ANCHOR.sub(lambda found: rf"(?=$|{COPY}|\$)" if found[1] else found[0], rule.get("table") or ANY)
-        privileges = [str(one).upper() for one in rule.get("privileges") or ()]
-        if "SELECT" in privileges and not (rule.get("filter") or rule.get("columns")):
-            return [{**rule, "table": table} if "table" in rule else rule]
-        where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
-        metadata = {**where, "table": rf"(?:{table})({COPY}.*)?\$({'|'.join(METADATA_TABLES)})", "privileges": []}
-        return [metadata, rule, {**rule, "table": f"(?:{table}){COPY}.*"}]
-
     if not sections.get("tables"):
         return sections
-    return sections | {"tables": [one for rule in sections["tables"] for one in extended(rule)]}
+    return sections | {"tables": [one for rule in sections["tables"] for one in _for_all_names(_hiding_paths(rule))]}
+
+
+def _for_all_names(rule: Rules) -> list[Rules]:
+    written, metadata = rule.get("table") or ANY, rf"\$(?:{'|'.join(METADATA_TABLES)})"
+    may_select = "SELECT" in [str(one).upper() for one in rule.get("privileges") or ()]
+    shows_all = may_select and not (rule.get("filter") or rule.get("columns"))
+    where = {key: rule[key] for key in ("user", "role", "group", "catalog", "schema") if key in rule}
+    of_metadata = rule if shows_all else {**where, "privileges": []}
+    if written == ANY:
+        return [rule] if shows_all else [{**of_metadata, "table": ANY + metadata}, rule]
+    # A table's own name also ends where a suffix starts.
+    own = ANCHOR.sub(lambda found: rf"(?=$|{COPY}|\$)" if found[1] else found[0], written)
+    # A rule that denies, or that names a suffix, also keeps what it matches as it is written.
+    keeps_matches = not may_select or any(part in written for part in (COPY.rstrip("_"), r"\$", "[$]"))
+    return [
+        {**of_metadata, "table": f"(?!.*{COPY})(?:{own}){metadata}"},
+        {**of_metadata, "table": f"(?:{own}){COPY}.*{metadata}"},
+        {**rule, "table": f"(?:{own}){COPY}.*"},
+        rule if keeps_matches else {**rule, "table": f"(?!.*{COPY}|.*{metadata}$)(?:{written})"},
+    ]
+
+
+def _hiding_paths(rule: Rules) -> Rules:
+    """These hidden columns show the values of partition columns, whatever their masks."""
+    columns = rule.get("columns") or []
+    named = {column.get("name") for column in columns}
+    hidden = [{"name": name, "allow": False} for name in ("$path", "$partition") if name not in named]
+    return {**rule, "columns": columns + hidden} if columns else rule
 
 
 def needing_groups(sections: Rules) -> Rules:

@@ -9,6 +9,8 @@ from starburst_node.settings import TrinoSettings
 
 MANAGER = "spooling-manager.properties"
 MODES = {"coordinator": "COORDINATOR_PROXY", "storage": "STORAGE"}
+# Downloads do not tell Trino that the client is alive, and the Python client sends nothing else during a long page.
+PATIENCE_MINUTES = 30
 
 
 def location(settings: TrinoSettings) -> str:
@@ -21,6 +23,8 @@ def config(settings: TrinoSettings, shared_secret: str) -> dict[str, str]:
         "protocol.spooling.enabled": "true",
         "protocol.spooling.shared-secret-key": login.key(shared_secret, "spooling"),
         "protocol.spooling.retrieval-mode": MODES[settings.spooling_mode],
+        "query.client.timeout": f"{PATIENCE_MINUTES}m",
+        "query.min-expire-age": f"{PATIENCE_MINUTES}m",
     }
 
 

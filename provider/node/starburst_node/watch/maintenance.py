@@ -9,7 +9,7 @@ from collections.abc import Callable
 from starburst_node import catalog_files, paths
 from starburst_node.constants import MAINTENANCE_REPORT_SECONDS
 from starburst_node.errors import NodeError
-from starburst_node.maintenance import entries
+from starburst_node.maintenance import entries, tables
 from starburst_node.maintenance.rounds import Round, State
 from starburst_node.maintenance.session import Session, StopError
 from starburst_node.maintenance.tables import Table
@@ -35,7 +35,7 @@ class Maintenance:
         self._is_active = is_active
         self._listed = self._listed_in_round = self._problem = self._waits = self._reported = ""
         self._states: dict[Table, State] = {}
-        self._round_at = self._report_at = 0.0
+        self._round_at = self._report_at = self._delete_at = 0.0
 
     def duties(self) -> dict[str, Callable[[], PollResult]]:
         return {"maintenance list": self.read_list, "maintenance": self.work}
@@ -56,6 +56,8 @@ class Maintenance:
     def work(self) -> PollResult:
         if self._listed != self._listed_in_round:
             self._listed_in_round, self._states, self._round_at = self._listed, {}, 0
+            # An update can bring the list hours before it removes a catalog or this node, or can roll it back.
+            self._delete_at = time.monotonic() + tables.DAY_SECONDS / 8
         if self._listed and time.monotonic() >= self._round_at:
             try:
                 self._waits = ""
@@ -76,10 +78,14 @@ class Maintenance:
         listed = entries.parse(self._listed_in_round)
         if any(entry.is_open() for entry in listed):
             session = Session(self._queries, self._obstacle, self._lacks_workers, self._read_list)
-            has_guard = self._settings.has_guard("table-folders")
-            nested = self._queries.trino.engine.supports("nested-equality-deletes")
             Round(
-                session, listed, self._states, _is_s3_tables, has_folder_guard=has_guard, reads_nested_deletes=nested
+                session,
+                listed,
+                self._states,
+                _is_s3_tables,
+                has_folder_guard=self._settings.has_guard("table-folders"),
+                reads_nested_deletes=self._queries.trino.engine.supports("nested-equality-deletes"),
+                may_delete=time.monotonic() >= self._delete_at,
             ).run()
 
     def _obstacle(self) -> str:

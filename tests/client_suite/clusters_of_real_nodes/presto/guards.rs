@@ -77,8 +77,11 @@ pub fn a_renamed_field_is_not_null(cluster: &Cluster) -> Result<()> {
     refuses(cluster, "SELECT home.town FROM lake.sales.nested", "renamed or added again")
 }
 
-pub fn no_orphans_are_removed(cluster: &Cluster) -> Result<()> {
-    refuses(cluster, "CALL lake.system.remove_orphan_files('sales', 'nested')", "the other's files")
+/// With legacy timestamps, this cast keeps the instant, and so moves the time to the session's zone.
+pub fn timestamps_have_no_zone(cluster: &Cluster) -> Result<()> {
+    let hour = cluster.query("SELECT hour(CAST(TIMESTAMP '2024-01-02 00:30:00 Europe/Berlin' AS timestamp))")?;
+    assert_eq!(hour, [json!([0])]);
+    Ok(())
 }
 
 /// MariaDB's default collation ignores case.

@@ -226,13 +226,8 @@ impl Plan {
     pub fn upgrades_for_repair(&self) -> bool {
         let is_version =
             |change: &Change| change.path == Path::from(&starburst_schema::fields::stack::TEMPLATE_VERSION);
-        self.upgrade_cause.is_some() && self.changes.iter().all(is_version)
-    }
-
-    /// Returns whether the program is unchanged, but the stack has lost a resource.
-    #[must_use]
-    pub fn only_reports_loss(&self) -> bool {
-        self.changes.is_empty() && self.pending.contains(&Pending::Loss)
+        self.upgrade_cause.is_some()
+            && self.changes.iter().all(|one| is_version(one) || one.effect == Effect::Operational)
     }
 
     /// Returns whether anything changes.

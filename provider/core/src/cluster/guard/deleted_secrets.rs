@@ -28,10 +28,13 @@ pub(super) async fn check(
         (&prior.private_state.repair, Expected::over_ref(template, &comparison.sent, &comparison.region));
     for secret in existence::deleted_secrets_of(ports, &live.stack).await.map_err(|error| from_call(&error))? {
         let id = &secret.logical_id;
-        if known.deleted.contains(id) || !known.lost.is_empty() || comparison.impact.lost.contains_key(id) {
+        // The recovery from a loss repairs nothing, which is safe while no node boots.
+        let is_recovery = !known.lost.is_empty();
+        let can_wait = known.lost.contains_key(id) || is_recovery && !plan.replaces_nodes();
+        if can_wait || known.deleted.contains(id) || comparison.impact.lost.contains_key(id) {
             continue;
         }
-        findings.violations.push(if after.properties(id).get("GenerateSecretString").is_some() {
+        findings.violations.push(if is_recovery || after.properties(id).get("GenerateSecretString").is_some() {
             repair::loss(prior, id, &secret.physical_id)
         } else {
             let message = Message::new(format!("the stack's secret {id} was deleted, and nodes need it"));

@@ -89,13 +89,22 @@ fn rolls_of(repair: &Repair, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec
 #[must_use]
 pub fn violations(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Violation> {
     let lost = prior.private_state.repair.lost.iter().filter(|_| is_enabled(inputs));
-    let recovers = lost.clone().any(|(id, _)| switch(prior, id).is_some_and(|(field, _)| plan.touches(field)));
-    let prepares_destroy = |change: &Change| {
+    let removes = |id: &str| switch(prior, id).is_some_and(|(field, _)| plan.touches(field));
+    let recovers_another = lost.clone().any(|(id, _)| removes(id)) && !plan.replaces_nodes();
+    let is_for_destroy = |change: &Change| {
         change.effect == Effect::Operational || change.path == Path::from(&stack::TERMINATION_PROTECTION)
     };
-    let is_allowed = recovers || !plan.changes.is_empty() && plan.changes.iter().all(prepares_destroy);
-    let severity = if is_allowed { Severity::Warning } else { Severity::Error };
-    lost.map(|(id, physical)| Violation { severity, ..loss(prior, id, physical) }).collect()
+    // This input changes by itself in the state of an older plugin.
+    let mut changes = plan.changes.iter().filter(|one| one.path != Path::from(&stack::PREVENT_REPLACEMENT)).peekable();
+    let prepares_destroy = changes.peek().is_some() && changes.all(is_for_destroy);
+    let each = lost.map(|(id, physical)| {
+        let is_allowed = removes(id) || recovers_another || prepares_destroy;
+        Violation {
+            severity: if is_allowed { Severity::Warning } else { Severity::Error },
+            ..loss(prior, id, physical)
+        }
+    });
+    each.collect()
 }
 
 /// Returns the error for a deleted resource that cannot be recreated.
