@@ -36,6 +36,7 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("cloudformation:UntagResource", "CloudFormation asks for it behind UpdateStack with fewer tags"),
     ("ec2:CreateTags", "parity::tags: tags of running nodes"),
     ("ec2:DeleteLaunchTemplateVersions", "drift: an update that replaces nodes and fails"),
+    ("ec2:DescribeAddresses", "drift: a cluster with a public address"),
     ("ec2:DescribeInstances", "the command status"),
     ("ec2:DescribeNetworkInterfaces", "public_address"),
     ("iam:GetPolicy", "company"),
@@ -45,7 +46,6 @@ const ELSEWHERE: &[(&str, &str)] = &[
     ("route53:ListHostedZonesByVPC", "company"),
     ("route53:ListResourceRecordSets", "replacement"),
     ("s3:GetObject", "template_delivery: a template from a bucket"),
-    ("secretsmanager:DescribeSecret", "secrets that are named by ARN"),
 ];
 
 fn policy() -> Vec<String> {

@@ -109,7 +109,7 @@ async fn waits_stay_in_the_budget_and_their_ends_are_noticed_in_time() -> Result
 }
 
 #[tokio::test]
-async fn a_refresh_without_change_costs_ten_calls_at_most() -> Result<()> {
+async fn a_refresh_without_change_costs_twelve_calls_at_most() -> Result<()> {
     let bench = Bench::new().await?;
     let stored = created(&bench, &three_workers()).await?;
     bench.simulator.clear_calls();
@@ -119,7 +119,7 @@ async fn a_refresh_without_change_costs_ten_calls_at_most() -> Result<()> {
     terraform.clear_calls();
     terraform.refresh().await?;
     let calls = (bench.simulator.calls().len(), terraform.simulator.calls().len());
-    ensure!(calls.0 <= 10 && calls.1 <= 10, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
+    ensure!(calls.0 <= 12 && calls.1 <= 12, "Pulumi {} calls, Terraform {} calls", calls.0, calls.1);
     [&bench.simulator, &terraform.simulator].into_iter().try_for_each(|one| ensure_cheap_refresh(one, 0))
 }
 

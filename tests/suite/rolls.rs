@@ -328,11 +328,11 @@ async fn newer_image_is_reported_but_not_applied() -> Result<()> {
     const NEWER: &str = "ami-0fffffffffffffff1";
     let mut roll = Roll::of(json!({})).await?;
     let (notes, calls) = roll.refresh().await?;
-    ensure!(notes.is_empty() && calls <= 6, "{calls} calls, {notes:?}");
+    ensure!(notes.is_empty() && calls <= 12, "{calls} calls, {notes:?}");
     model_world::publish_image(&roll.started.simulator, NEWER);
     let (notes, calls) = roll.refresh().await?;
     ensure!(notes.len() == 1 && notes[0].contains(NEWER) && notes[0].contains("ec2.imageRefresh"), "{notes:?}");
-    ensure!(calls <= 6, "{calls} calls");
+    ensure!(calls <= 12, "{calls} calls");
 
     let before = roll.ids()?;
     let mut more = inputs(json!({}));

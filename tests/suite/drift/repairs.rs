@@ -139,6 +139,8 @@ fn new_nodes_revert_no_instance_type_unannounced() -> Result<()> {
         let changed = program.with("presto.properties", json!({ "query.max-length": "2000000" }));
         let changed = changed.with("ec2.coordinatorInstanceType", "m5.xlarge");
         with_cluster(&program, |client, outside| {
+            // Terraform saves this plan, and so does not refresh again.
+            client.preview(&changed)?.success()?;
             outside.stack(&[("WorkerInstanceType", "m5.xlarge")], json!({}))?;
             client.apply(&changed)?.refused("SB3019")?.shows("revert an outside change of")?;
             repair(client, &changed)?.shows("ec2.workerInstanceType").map(drop)

@@ -152,6 +152,8 @@ fn neither_reaches_the_others_data() -> Result<()> {
         step("rules", || readers_change_nothing_under_rules(&mut secured));
         step("read-only", || {
             secured.usual = secured.usual.clone().with(DATABASES, json!([]));
+            // The grants would deny `migrate` first.
+            secured.presto["accessControl"]["grants"][0]["locations"] = json!(["*"]);
             up(&secured)?;
             run(&secured, "read-only", "read-only until hiveMetastore.glueDatabases lists")?;
             run(&secured, "unchanged", "")

@@ -13,6 +13,7 @@ use crate::cluster::api::{Context, Plan, Prior};
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::live::interruption::{interrupted, unless_cancelled};
 use crate::cluster::observe::read::existing_stack;
+use crate::cluster::plan::repair::QUERY_GROUPS;
 use crate::cluster::plan::{plan, repair, rolls};
 use crate::cluster::request::builder::{self, RequestBuilder};
 use crate::cluster::request::deployed;
@@ -20,10 +21,7 @@ use crate::failure::Failure;
 use crate::ports::{OnFailure, ParameterValue, Ports, Stack, StackRequest, until_cancelled};
 use crate::stack::status::StackStatus;
 use crate::stack::{self, ChangeSetUse, Goal, OnConflict, Operation, StopWhenReady};
-use crate::template::{COORDINATORS, WORKERS};
 use crate::time::Timestamp;
-
-const QUERY_GROUPS: [&str; 2] = [COORDINATORS, WORKERS];
 
 /// Returns the repaired cluster with its new outputs, if the last refresh found deleted resources.
 ///

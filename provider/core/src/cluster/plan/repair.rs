@@ -11,6 +11,7 @@ use crate::cluster::inputs::data_volumes::DATA_VOLUMES;
 use crate::cluster::inputs::effective::Inputs;
 use crate::failure::{Advice, Message, Severity, Violation};
 use crate::path::Path;
+use crate::template::{COORDINATORS, WORKERS};
 
 /// Returns whether an update repairs the drift that the last refresh found.
 #[must_use]
@@ -24,6 +25,9 @@ pub fn planned<'a>(prior: &'a Prior, inputs: &Inputs, plan: &Plan) -> Option<&'a
     let is_update = plan.touches_stack() && plan.replace.is_empty() && !plan.template.involves_custom();
     (is_update && is_enabled(inputs)).then_some(&prior.private_state.repair)
 }
+
+/// Without either group, the cluster answers no query.
+pub const QUERY_GROUPS: [&str; 2] = [COORDINATORS, WORKERS];
 
 /// The inputs that a deleted group of coordinators or workers gets at once. The old ones may be why it was deleted.
 pub static CONFIGURATION: [&Field; 9] = [
@@ -75,7 +79,12 @@ pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
 /// Deleted resources are recreated before the update, so nodes can be replaced twice. Other drift is reverted after it.
 fn rolls_of(repair: &Repair, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Roll> {
     let comes_first = !repair.deleted.is_empty();
-    let groups = NODE_GROUPS.iter().filter(|group| repair.replaced_groups.contains(group.logical_id));
+    // The other group gets the new configuration with the deleted one, also if the update is blue/green.
+    let is_down = QUERY_GROUPS.iter().any(|id| repair.deleted.contains(*id));
+    let is_early = is_down && brings_configuration(plan) && !plan.blue_green.is_empty();
+    let is_reconfigured = |id: &str| is_early && QUERY_GROUPS.contains(&id) && !repair.deleted.contains(id);
+    let is_replaced = |id: &str| repair.replaced_groups.contains(id) || is_reconfigured(id);
+    let groups = NODE_GROUPS.iter().filter(|group| is_replaced(group.logical_id));
     let roles = groups.map(|group| group.role).filter(|role| comes_first || !plan.replaces(*role));
     let inputs = if comes_first { &prior.inputs } else { inputs };
     let after = plan.template.before.filter(|_| comes_first).unwrap_or(plan.template.after);
