@@ -143,7 +143,8 @@ fn new_nodes_revert_no_instance_type_unannounced() -> Result<()> {
             client.preview(&changed)?.success()?;
             outside.stack(&[("WorkerInstanceType", "m5.xlarge")], json!({}))?;
             client.apply(&changed)?.refused("SB3019")?.shows("revert an outside change of")?;
-            repair(client, &changed)?.shows("ec2.workerInstanceType").map(drop)
+            let input = if client.tool().is_pulumi() { "ec2.workerInstanceType" } else { "ec2.worker_instance_type" };
+            repair(client, &changed)?.shows(input).map(drop)
         })?;
     }
     Ok(())
