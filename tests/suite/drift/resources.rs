@@ -134,7 +134,7 @@ fn outcome(client: &mut dyn Deployment, quick: &Program) -> Result<String> {
         client.refresh(program)?.success()?;
         let preview = client.preview(program)?;
         if preview.text.contains("SB4011") {
-            preview.refused("SB4011")?;
+            client.apply(program)?.refused("SB4011")?;
             return Ok(format!("{depth}, stops the repair"));
         }
         let preview = preview.success()?;
