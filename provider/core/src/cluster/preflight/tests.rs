@@ -577,9 +577,9 @@ fn every_preflight_code_has_a_test() {
     let codes = codes.filter(|number| *number >= 1130 && *number != 1161);
     // Scenarios of `tests/suite`: `canaries/properties.rs`, `preview_warnings.rs`, `cache_modes.rs`, `endpoints.rs`,
     // `access.rs`, `isolation.rs`, `roles.rs`, `preload.rs`, `proxy.rs`, `first_cluster.rs`, `settings.rs`,
-    // `access/large.rs`, `access/mistakes.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`, `coordinator_count.rs`,
-    // `snapshots.rs`, `company.rs`, `property_values.rs`, `scaling/capacity.rs`, `answers.rs` and `old_stacks.rs`; and
-    // `client_suite/guards.rs`.
+    // `access/large.rs`, `access/mistakes.rs`, `mirror.rs`, `terraform/faults.rs`, `other_clusters.rs`,
+    // `coordinator_count.rs`, `snapshots.rs`, `company.rs`, `property_values.rs`, `scaling/capacity.rs`, `answers.rs`
+    // and `old_stacks.rs`; and `client_suite/guards.rs`.
     let on_the_simulator = (1168..=1230).filter(|number| ![1214, 1225].contains(number)).collect::<Vec<_>>();
     assert_eq!(
         codes.collect::<Vec<_>>(),
