@@ -1,6 +1,8 @@
 """Which tables are maintained when, and what maintenance gives way to."""
 
 import json
+import sqlite3
+from contextlib import closing
 from dataclasses import replace
 from unittest import mock
 
@@ -44,10 +46,12 @@ class Rounds(OnNode):
     def setUp(self):
         super().setUp()
         self.answers = {
+            "'lakehouse'": [],
             "system.metadata.catalogs": [["lake"]],
             "SHOW SCHEMAS": [["sales"], ["system"]],
             "iceberg_tables": [["orders"]],
             "UNION ALL": [[100.0]],
+            "parent_id IS NULL": [],
             "content = 2": [],
             "$snapshots": [[9, 100.0, None]],
             "SHOW COLUMNS": [["content"]],
@@ -92,6 +96,31 @@ class Rounds(OnNode):
             self.answers["UNION ALL"] = [[age]]
             self.assertIn(f"'{seconds}s'", tables.expiry(self.read, ORDERS, 7))
 
+    def test_nothing_expires_while_the_log_does_not_show_what_was_replaced(self):
+        def read(sql):
+            if "UNION ALL" in sql:
+                return [[None]]
+            return database.execute(sql.replace('"lake"."sales".', "").replace("current_timestamp", "0")).fetchall()
+
+        # Days from now. A rollback before the last commit would leave no trace among the snapshots.
+        for commits, log_start, expires in [
+            ([(None, -30), (1, -20), (None, -1)], -0.5, False),
+            ([(None, -30), (1, -20), (None, -1)], -1, False),
+            ([(None, -30), (1, -20), (None, -1)], -2, True),
+            ([(None, -30), (1, -20), (None, -8)], -0.5, True),
+            ([(None, -30), (1, -20), (1, -1)], -0.5, True),
+            ([(None, -3), (1, -2), (None, -1)], -0.5, True),
+        ]:
+            with self.subTest(commits=commits, log_start=log_start), closing(sqlite3.connect(":memory:")) as database:
+                database.create_function("to_unixtime", 1, lambda days: days * 86400)
+                database.execute('CREATE TABLE "orders$snapshots" (parent_id, committed_at)')
+                database.executemany('INSERT INTO "orders$snapshots" VALUES (?, ?)', commits)
+                database.execute(f'CREATE TABLE "orders$metadata_log_entries" AS SELECT {log_start} AS timestamp')
+                if expires:
+                    self.assertIn("expire_snapshots", tables.expiry(read, ORDERS, 7))
+                else:
+                    self.assertRaisesRegex(NodeError, "max-previous-versions", tables.expiry, read, ORDERS, 7)
+
     def test_a_table_keeps_what_the_entry_of_its_other_name_keeps(self):
         self.answers["system.metadata.catalogs"] = [["lake"], ["etl"]]
         listed = entries.parse('[{"tables": "lake.sales.*"}, {"tables": "*.*.*", "expireSnapshotsAfterDays": 7}]')
@@ -116,10 +145,36 @@ class Rounds(OnNode):
             ({"$metadata_log_entries": QueryError("unreadable")}, True, []),
             ({"$metadata_log_entries": [["s3://bucket/orders/metadata/1.json"]]}, True, ["expire_snapshots"]),
             ({}, False, ["expire_snapshots"]),
+            ({"'lakehouse'": [["house"]]}, True, ["expire_snapshots"]),
         ]:
             self.answers, self.states = usual | changed, {}
             self.assertEqual([one for one in self.statements(CLEANING, has_guard) if one != "optimize"], deletions)
             self.assertTrue(self.states[ORDERS].cleaning_problem, changed)
+
+    def test_no_file_is_deleted_where_another_table_writes_its_data(self):
+        usual = self.answers | {"iceberg_tables": [["orders"], ["guest"]]}
+        entry = replace(CLEANING, patterns=["lake", "sales", "orders"])
+        for key, location, deletions in [
+            ("write.data.path", f"{FOLDER}/data/guest", 0),
+            ("write.data.path", f"{FOLDER}/data/".replace("s3:", "s3a:"), 0),
+            ("write.object-storage.path", f"{FOLDER}/metadata", 0),
+            ("write.folder-storage.path", f"{FOLDER}/", 0),
+            ("write.data.path", f"{FOLDER}/data-of-guest", 2),
+            ("write.data.path", "s3://bucket", 2),
+            ("comment", f"{FOLDER}/data/guest", 2),
+        ]:
+            of_guest = {
+                "guest$metadata_log_entries": [["s3://bucket/guest/metadata/1.json"]],
+                "guest$properties": [[key, location]],
+            }
+            self.answers, self.states = of_guest | usual, {}
+            self.assertEqual(len(self.statements(entry)), 1 + deletions, location)
+            self.assertEqual("lake.sales.guest" in self.states[ORDERS].cleaning_problem, not deletions)
+
+    def test_a_data_location_in_its_own_folder_is_no_problem_under_two_names(self):
+        self.answers["system.metadata.catalogs"] = [["lake"], ["etl"]]
+        self.answers["$properties"] = [["write.data.path", f"{FOLDER}/data/new"]]
+        self.assertEqual(self.statements(CLEANING), ["optimize", "expire_snapshots", "remove_orphan_files"])
 
     def test_a_table_of_the_same_name_is_a_copy_unless_it_has_the_same_commit(self):
         usual = self.answers | {"system.metadata.catalogs": [["lake"], ["old"]]}

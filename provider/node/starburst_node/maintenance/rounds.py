@@ -11,7 +11,7 @@ from starburst_node.errors import NodeError
 from starburst_node.maintenance import tables
 from starburst_node.maintenance.entries import Entry, most_careful
 from starburst_node.maintenance.session import GiveWayError, Session
-from starburst_node.maintenance.tables import History, Table
+from starburst_node.maintenance.tables import Folders, History, Table
 from starburst_node.own_queries import QueryError
 
 # After this, a table with many batches lets the others have their turn.
@@ -59,7 +59,7 @@ class Round:
         self._has_folder_guard = has_folder_guard
         self._reads_nested_deletes = reads_nested_deletes
         self._may_delete = may_delete
-        self._folders: dict[Table, str] | NodeError | None = None
+        self._folders: dict[Table, Folders] | NodeError | None = None
 
     def run(self) -> None:
         listed: list[Table] = []
@@ -146,39 +146,41 @@ class Round:
     def _clean(self, table: Table, state: State, change: Callable[[str], None]) -> None:
         try:
             folders = self._all_folders()
-            tables.check_owns_its_files(self._session.read, table, folders)
-            aliases = [one for one, folder in folders.items() if folder == folders[table]]
+            aliases = tables.check_owns_its_files(self._session.read, table, folders)
             entry = most_careful(filter(None, (self._entry(*astuple(one)) for one in aliases)))
             self._session.confirm_list()
             if entry.expire_days:
                 change(tables.expiry(self._session.read, table, entry.expire_days))
             if entry.orphan_days and not self._has_folder_guard:
                 raise NodeError("orphans are not removed without the guard table-folders")
-            if entry.orphan_days and not tables.UNIQUE_FOLDER.search(folders[table]):
+            if entry.orphan_days and not tables.UNIQUE_FOLDER.search(folders[table].own):
                 raise NodeError("orphans are not removed, because another table could have the same folder")
+            # That connector cannot list its Iceberg tables.
+            if entry.orphan_days and (unknown := tables.catalogs(self._session.read, "lakehouse")):
+                raise NodeError(f"orphans are not removed, because the lakehouse catalog {unknown[0]} may use them")
             if entry.orphan_days:
                 change(tables.orphan_removal(table, entry.orphan_days))
             state.cleaning_problem, state.clean_at = "", time.time() + tables.DAY_SECONDS
         except NodeError as error:
             state.cleaning_problem, state.clean_at = str(error), time.time() + tables.DAY_SECONDS / 24
 
-    def _all_folders(self) -> dict[Table, str]:
+    def _all_folders(self) -> dict[Table, Folders]:
         """Reads them once in a round. While one is unknown, any table could share it."""
         if self._folders is None:
             read = self._session.read
             try:
                 found = [one for name in self._catalogs() for one in tables.in_catalog(read, name, lambda _: True)]
-                self._folders = {table: folder for table in found if (folder := self._folder(table))}
+                self._folders = {table: folders for table in found if (folders := self._folders_of(table))}
             except QueryError as error:
                 self._folders = NodeError(f"no file is deleted, because the folder of a table is unknown: {error}")
         if isinstance(self._folders, NodeError):
             raise self._folders
         return self._folders
 
-    def _folder(self, table: Table) -> str:
+    def _folders_of(self, table: Table) -> Folders | None:
         try:
-            return tables.folder(self._session.read, table)
+            return tables.folders_of(self._session.read, table)
         except QueryError as error:
             if tables.is_dropped(self._session.read, table):
-                return ""
+                return None
             raise QueryError(f"{table}: {error}") from None

@@ -28,6 +28,8 @@ DAY_SECONDS = 86400
 # Trino gives each new table a folder with a random suffix.
 UNIQUE_FOLDER = re.compile("-[0-9a-f]{32}$")
 OTHER_SCHEMES = "^s3[an]:"
+# The first is Trino's `data_location`. Iceberg still follows the other two, which are its older names.
+DATA_PATHS = ("write.data.path", "write.object-storage.path", "write.folder-storage.path")
 
 
 @dataclass(frozen=True, order=True)
@@ -52,10 +54,16 @@ class History:
     compacted: float | None
 
 
-def catalogs(query: Query) -> list[str]:
-    return [
-        row[0] for row in query("SELECT catalog_name FROM system.metadata.catalogs WHERE connector_name = 'iceberg'")
-    ]
+@dataclass(frozen=True)
+class Folders:
+    own: str
+    # Those that its properties name for new data files.
+    of_data: list[str]
+
+
+def catalogs(query: Query, connector: str = "iceberg") -> list[str]:
+    listing = f"SELECT catalog_name FROM system.metadata.catalogs WHERE connector_name = {_texts([connector])}"
+    return [row[0] for row in query(listing)]
 
 
 def in_catalog(query: Query, catalog: str, has_schema: Callable[[str], bool]) -> list[Table]:
@@ -136,13 +144,23 @@ def expiry(query: Query, table: Table, days: int) -> str:
 
     Iceberg goes by the time of its commit, so it would delete the state that a quiet table had until a minute ago.
     Only the metadata log shows rollbacks, but it is short. So the next snapshot and each child count as an end too.
+    The snapshot of a `CREATE OR REPLACE` has no parent. Once it has left the log, it could have ended any other.
     """
     snapshots, start = table.sql("$snapshots"), f"to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+    log = table.sql("$metadata_log_entries")
+    if query(
+        f"SELECT 1 FROM {snapshots} WHERE parent_id IS NULL AND to_unixtime(committed_at) > {start} "
+        f"AND committed_at <= (SELECT min(timestamp) FROM {log}) "
+        f"AND (SELECT to_unixtime(min(committed_at)) FROM {snapshots}) <= {start} LIMIT 1"
+    ):
+        raise NodeError(
+            f"no file is deleted for up to {days} days, because the metadata log no longer shows which snapshot "
+            "CREATE OR REPLACE has replaced. If that recurs, raise the catalog's iceberg.max-previous-versions"
+        )
     ends = (
         f"SELECT snapshot_id, lead(committed_at) OVER (ORDER BY committed_at) FROM {snapshots}",
         f"SELECT parent_id, committed_at FROM {snapshots}",
-        "SELECT latest_snapshot_id, lead(timestamp) OVER (ORDER BY timestamp) "
-        f"FROM {table.sql('$metadata_log_entries')}",
+        f"SELECT latest_snapshot_id, lead(timestamp) OVER (ORDER BY timestamp) FROM {log}",
     )
     [[age]] = query(
         f"SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM {snapshots} "
@@ -161,8 +179,14 @@ def _deletion(table: Table, procedure: str, seconds: int) -> str:
     return f"ALTER TABLE {table.sql()} EXECUTE {procedure}(retention_threshold => '{seconds}s')"
 
 
-def folder(query: Query, table: Table) -> str:
-    return _metadata_file(query, table).rsplit("/", 2)[0]
+def folders_of(query: Query, table: Table) -> Folders:
+    paths = [value for key, value in _properties(query, table).items() if key in DATA_PATHS]
+    of_data = [re.sub(OTHER_SCHEMES, "s3:", path).rstrip("/") for path in paths]
+    return Folders(_metadata_file(query, table).rsplit("/", 2)[0], of_data)
+
+
+def _properties(query: Query, table: Table) -> dict[str, str]:
+    return dict(query(f"SELECT key, value FROM {table.sql('$properties')}"))
 
 
 def _metadata_file(query: Query, table: Table) -> str:
@@ -170,16 +194,17 @@ def _metadata_file(query: Query, table: Table) -> str:
     return re.sub(OTHER_SCHEMES, "s3:", file)
 
 
-def check_owns_its_files(query: Query, table: Table, folders: dict[Table, str]) -> None:
-    """`folders` has every Iceberg table of the cluster."""
-    properties = dict(query(f"SELECT key, value FROM {table.sql('$properties')}"))
+def check_owns_its_files(query: Query, table: Table, folders: dict[Table, Folders]) -> list[Table]:
+    """Returns all names of the table. `folders` has every table of the cluster's Iceberg catalogs."""
+    properties = _properties(query, table)
     if properties.get("gc.enabled", "true").lower() != "true":
         raise NodeError("no file is deleted, because the table's gc.enabled is false")
-    if not (own := folders.get(table)):
+    if table not in folders:
         raise NodeError("the table is gone")
-    for other, of_other in folders.items():
-        is_inside = of_other == own or f"{of_other}/".startswith((f"{own}/data/", f"{own}/metadata/"))
-        if is_inside and other != table and not _is_alias(query, table, other):
+    own = folders[table].own
+    inside = [other for other, its in folders.items() if any(_is_inside(one, own) for one in (its.own, *its.of_data))]
+    for other in inside:
+        if other != table and not _is_alias(query, table, other):
             raise NodeError(f"no file is deleted, because {other} is in the same folder")
     # `add_files` leaves another table's files where they are, and expiry would delete them there.
     data = re.sub(OTHER_SCHEMES, "s3:", properties.get("write.data.path", own)).rstrip("/")
@@ -187,6 +212,11 @@ def check_owns_its_files(query: Query, table: Table, folders: dict[Table, str]) 
     is_own = " OR ".join(f"starts_with({path}, {_texts([f'{one}/'])})" for one in (own, data))
     if found := query(f"SELECT {path} FROM {table.sql('$all_entries')} WHERE NOT ({is_own}) LIMIT 1"):
         raise NodeError(f"no file is deleted, because it has files outside its folder, such as {found[0][0]}")
+    return inside
+
+
+def _is_inside(folder: str, of_table: str) -> bool:
+    return folder == of_table or f"{folder}/".startswith((f"{of_table}/data/", f"{of_table}/metadata/"))
 
 
 def _is_alias(query: Query, table: Table, other: Table) -> bool:
