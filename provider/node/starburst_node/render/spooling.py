@@ -25,6 +25,8 @@ def config(settings: TrinoSettings, shared_secret: str) -> dict[str, str]:
         "protocol.spooling.retrieval-mode": MODES[settings.spooling_mode],
         "query.client.timeout": f"{PATIENCE_MINUTES}m",
         "query.min-expire-age": f"{PATIENCE_MINUTES}m",
+        # A drain reads this log if clients bypass the proxy.
+        "http-server.log.immediate-flush": "true",
     }
 
 

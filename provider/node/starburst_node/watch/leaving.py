@@ -20,6 +20,7 @@ from starburst_node.system import alluxio, files, machine, network, waiting, web
 from starburst_node.system.log import log
 from starburst_node.system.trino import NO_ANSWER, Counts, Trino
 from starburst_node.watch.abandoned import AbandonedQueries
+from starburst_node.watch.direct_readers import DirectReaders
 from starburst_node.watch.duty import Duty
 from starburst_node.watch.successor import Successor
 
@@ -107,6 +108,7 @@ class Coordinator:
         self.successor = Successor(cluster, trino)
         self._abandoned = AbandonedQueries(settings, trino)
         self._bypasses_proxy = settings.has_https and not proxy.serves_https()
+        self._direct_readers = DirectReaders() if self._bypasses_proxy else None
         self._denies_queries = False
         self.has_moved_address = False
         self._began = self._refused_at = self._used_at = time.monotonic()
@@ -137,7 +139,7 @@ class Coordinator:
                 wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
                 self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
             # A spooled query ends before its download, after which the client still asks this engine for a last page.
-            if self._settings.spooling and not counts.running and proxy.has_readers():
+            if self._settings.spooling and not counts.running and self._has_readers():
                 self._used_at = max(self._used_at, now)
             if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
                 self._denies_queries, self._used_at = True, now + node_rules.DELAY
@@ -147,6 +149,9 @@ class Coordinator:
                 trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1)
             )
         return Observation(machine.runs("presto"), None)
+
+    def _has_readers(self) -> bool:
+        return bool(self._direct_readers and self._direct_readers.exist()) or proxy.has_readers()
 
     def leave(self) -> None:
         if self._bypasses_proxy:
