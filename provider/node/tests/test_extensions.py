@@ -101,12 +101,20 @@ class Placement(WithPackage):
 
     def test_coordinators_guard_each_connector(self):
         self.boot()
-        self.assertEqual(self.listed("hive"), ["HiveColumns=hive-columns", *HIVE_FOLDERS])
+        self.assertEqual(self.listed("hive"), ["HiveColumns=hive-columns", "HiveValues=hive-columns", *HIVE_FOLDERS])
         self.assertEqual(self.listed("iceberg"), [*FOLDERS, SHARED, "RepeatedCommits=repeated-commits", GLUE])
         self.assertEqual(self.listed("delta-lake"), [*FOLDERS, "DeletionVectors=deletion-vectors", GLUE])
         self.assertEqual(self.entry("plugin/hive/trino-services.jar", SERVICES.format(TRINO.spi)), "GuardedAPlugin\n")
         self.assertIn("GuardedAPlugin extends io.a.APlugin", self.javac.call_args.args[2]["GuardedAPlugin"])
-        self.boot(WORKER)
+
+    def test_workers_guard_only_the_values_of_hive_tables(self):
+        for engine, plugin in [(TRINO, "hive"), (PRESTODB, "hive-hadoop2")]:
+            self.boot(WORKER, engine)
+            self.assertEqual((self.listed(plugin), self.listed("iceberg")), (["HiveValues=hive-columns"], []))
+            self.assertEqual(self.listed(plugin, "starburst-engine.properties"), [f"spi={engine.spi}"])
+            services = self.entry(f"plugin/{plugin}/trino-services.jar", SERVICES.format(engine.spi))
+            self.assertEqual(services, "GuardedAPlugin\n")
+        self.boot(WORKER, disabled_guards="hive-columns")
         self.assertEqual(self.listed("hive"), [])
 
     def test_only_coordinators_with_rules_confine_writers(self):

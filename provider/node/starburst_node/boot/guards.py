@@ -13,7 +13,7 @@ from starburst_node.settings import GRANTS_GUARD, CoordinatorSettings, TrinoSett
 from starburst_node.system.java import HANDLERS
 
 HIVE, ICEBERG, DELTA = ("hive", "hive-hadoop2", "lakehouse"), ("iceberg", "lakehouse"), ("delta-lake", "lakehouse")
-# Subclasses of `Guard.java`, with their plugins. Only coordinators plan queries.
+# Subclasses of `Guard.java`, with their plugins.
 OF_CONNECTORS = {
     "ConcurrentDeletes": ICEBERG,
     "DeletionVectors": DELTA,
@@ -22,6 +22,7 @@ OF_CONNECTORS = {
     "GrantedLocations": HIVE + ICEBERG + DELTA,
     "HiveBuckets": HIVE,
     "HiveColumns": HIVE,
+    "HiveValues": HIVE,
     "NestedFolders": HIVE + ICEBERG + DELTA,
     "OrphanFiles": ICEBERG,
     "PartitionColumns": ICEBERG,
@@ -35,6 +36,8 @@ OF_CONNECTORS = {
     "UpdatedTimes": ICEBERG,
     "Uuids": ICEBERG,
 }
+# Those of them that check written rows, on all nodes. The others check plans, which only coordinators make.
+OF_WRITERS = ("HiveValues",)
 # Handlers for version 1 of the AWS SDK. Only coordinators commit, and list a table's files.
 OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE, "YoungFiles": HIVE}
 # A plugin of its own.
@@ -47,6 +50,7 @@ OF_PLUGINS = {
 }
 # The remaining guards replace classes of the server, and these with `DisabledRule.java`.
 EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
+ENGINE_FILE = "starburst-engine.properties"
 
 
 def extensions(settings: TrinoSettings, engine: Engine) -> Iterator[Extension]:
@@ -55,6 +59,8 @@ def extensions(settings: TrinoSettings, engine: Engine) -> Iterator[Extension]:
             continue
         if name in OF_PLUGINS:
             yield from (Extension(name, folder, guard) for folder in _plugins(OF_PLUGINS[name]))
+        elif name in OF_WRITERS:
+            yield from _of_connectors(engine, guard, name, {})
         elif name not in (*OF_SDK, *OF_CONNECTORS, ACCESS_CONTROL):
             yield Extension(
                 name, paths.TRINO / "lib", guard, copy_of="DisabledRule" if name in EXPRESSION_RULES else ""
@@ -74,12 +80,15 @@ def _of_coordinator(settings: CoordinatorSettings, engine: Engine, guard: str, n
         for folder in _plugins(OF_SDK[name]):
             yield Extension(name, folder, guard, resources={HANDLERS: f"{name}\n"})
     else:
-        resources["starburst-guards.properties"] = f"{name}={guard}\n"
-        resources["starburst-engine.properties"] = properties.write(
-            {"spi": engine.spi, "glue-writes": settings.glue_writes}
-        )
-        for folder in _plugins(OF_CONNECTORS[name]):
-            yield Extension(name, folder, guard, resources=resources, wraps_plugin=True)
+        resources[ENGINE_FILE] = properties.write({"glue-writes": settings.glue_writes})
+        yield from _of_connectors(engine, guard, name, resources)
+
+
+def _of_connectors(engine: Engine, guard: str, name: str, resources: dict[str, str]) -> Iterator[Extension]:
+    resources["starburst-guards.properties"] = f"{name}={guard}\n"
+    resources[ENGINE_FILE] = properties.write({"spi": engine.spi}) + resources.get(ENGINE_FILE, "")
+    for folder in _plugins(OF_CONNECTORS[name]):
+        yield Extension(name, folder, guard, resources=resources, wraps_plugin=True)
 
 
 def _plugins(names: tuple[str, ...]) -> list[Path]:

@@ -3,7 +3,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
 
-/** A call of the engine to a connector, or to the connector's metadata. A guard may change its arguments. */
+/** A call of the engine to a connector, or to one of its parts. A guard may change its arguments. */
 final class Call {
     final Object target;
     final Method method;

@@ -2,7 +2,7 @@ import java.util.List;
 
 /** Checks a connector's calls before they happen. Each catalog has its own instances. */
 abstract class Guard {
-    /** The methods of `ConnectorMetadata` that it relies on. The engine does not start if one is missing. */
+    /** The methods of `ConnectorMetadata` or of the provider of sinks that it needs. Without one, the engine does not start. */
     final List<String> methods;
 
     Guard(String... methods) {

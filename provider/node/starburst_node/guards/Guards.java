@@ -20,6 +20,7 @@ final class Guards {
     // Guards find these among a catalog's properties.
     static final String CONNECTOR = "connector.name";
     static final String CATALOG = "catalog.name";
+    static final String CONTEXT = "connector.context";
 
     private Guards() {}
 
@@ -44,7 +45,9 @@ final class Guards {
     /** A guard that waits for a renamed method would let everything pass. */
     private static void requireMethods() throws ReflectiveOperationException {
         var known = new TreeSet<String>();
-        Arrays.stream(spi("connector.ConnectorMetadata").getMethods()).forEach(method -> known.add(method.getName()));
+        for (String type : List.of("ConnectorMetadata", "ConnectorPageSinkProvider")) {
+            Arrays.stream(spi("connector." + type).getMethods()).forEach(method -> known.add(method.getName()));
+        }
         for (Guard guard : newGuards()) {
             if (!known.containsAll(guard.methods)) {
                 String name = LISTED.getString(guard.getClass().getName());
@@ -61,7 +64,7 @@ final class Guards {
         return guards;
     }
 
-    /** A factory creates connectors, and a connector creates the metadata of each transaction. All get a proxy. */
+    /** A factory creates connectors, which have a provider of sinks and the metadata of each transaction. All get a proxy. */
     @SuppressWarnings("unchecked")
     private static <T> T guarded(T target, Class<?> type, Map<?, ?> catalog, List<Guard> guards) {
         return (T) Proxy.newProxyInstance(Guards.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
@@ -73,9 +76,12 @@ final class Guards {
                     var properties = new HashMap<Object, Object>((Map<?, ?>) call.argument(Map.class));
                     properties.put(CONNECTOR, Call.ask(proxy, "getName"));
                     properties.put(CATALOG, call.argument(String.class));
+                    properties.put(CONTEXT, call.argument(spi("connector.ConnectorContext")));
                     return guarded(result, returned, properties, newGuards());
                 case "ConnectorMetadata":
                     return guarded(result, returned, catalog, guards.stream().map(Guard::forTransaction).collect(toList()));
+                case "ConnectorPageSinkProvider":
+                    return guarded(result, returned, catalog, guards);
                 default:
                     return result;
             }

@@ -25,6 +25,12 @@ pub fn hive_columns_stay(cluster: &Cluster, can_write: bool) -> Result<()> {
     let rows =
         cluster.query("SELECT town FROM hive.sales.in_rcbinary UNION ALL SELECT city FROM hive.sales.in_parquet")?;
     ensure!(rows == vec![json!(["Rome"]); 2 * usize::from(can_write)], "{rows:?}");
+    if can_write {
+        let create = "CREATE TABLE hive.sales.changed WITH";
+        let empty = format!("{create} (partitioned_by = ARRAY['city']) AS SELECT 1 AS id, CAST('' AS VARCHAR) AS city");
+        refuses(cluster, &empty, "would be read as NULL")?;
+        refuses(cluster, &format!("{create} (format = 'TEXTFILE') AS SELECT chr(10) AS note"), "a line break")?;
+    }
     Ok(())
 }
 
