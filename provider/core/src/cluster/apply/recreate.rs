@@ -56,8 +56,7 @@ pub async fn run(
 /// Returns the parameters of an update that changes only the script, folders and properties, if coordinators or workers
 /// were deleted. The cluster is down then, so the other group may as well be replaced at once.
 async fn new_configuration(update: RequestBuilder<'_>, prior: &Prior) -> Result<BTreeMap<String, String>, Failure> {
-    let is_down = QUERY_GROUPS.iter().any(|id| prior.private_state.repair.deleted.contains(*id));
-    if !is_down || !repair::brings_configuration(update.plan) {
+    if !repair::brings_configuration(&prior.private_state.repair, update.plan) {
         return Ok(BTreeMap::new());
     }
     let mut inputs = prior.inputs.clone();

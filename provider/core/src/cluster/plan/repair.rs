@@ -42,10 +42,12 @@ pub static CONFIGURATION: [&Field; 9] = [
     &settings::WORKER_PROPERTIES,
 ];
 
-/// Returns whether an update changes the [`CONFIGURATION`], and the stack's template and release can take the new one.
+/// Returns whether deleted coordinators or workers come back with a new [`CONFIGURATION`]. The stack's template and
+/// release must be able to take it.
 #[must_use]
-pub fn brings_configuration(plan: &Plan) -> bool {
-    plan.changes_any(&CONFIGURATION) && !plan.changes_engine && plan.template.other_version().is_none()
+pub fn brings_configuration(repair: &Repair, plan: &Plan) -> bool {
+    let is_down = QUERY_GROUPS.iter().any(|id| repair.deleted.contains(*id));
+    is_down && plan.changes_any(&CONFIGURATION) && !plan.changes_engine && plan.template.other_version().is_none()
 }
 
 /// Adds the repair's rolling updates, notes and unknown outputs to a plan.
@@ -59,7 +61,7 @@ pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
     added.append(notes::of_rolls(prior, inputs, plan, &plan.repair_rolls));
     let recreated = NODE_GROUPS.iter().filter(|group| repair.deleted.contains(group.logical_id));
     if recreated.map(|group| group.role).any(|role| plan.replaces(role)) {
-        let note = if brings_configuration(plan) {
+        let note = if brings_configuration(repair, plan) {
             "a deleted group comes back with the new script, folders and properties, and gets other changes afterwards"
         } else {
             "a deleted group first comes back with its old release and settings, and gets the changes afterwards"
@@ -80,8 +82,7 @@ pub fn add_effects(prior: &Prior, inputs: &Inputs, plan: &mut Plan) {
 fn rolls_of(repair: &Repair, prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Roll> {
     let comes_first = !repair.deleted.is_empty();
     // The other group gets the new configuration with the deleted one, also if the update is blue/green.
-    let is_down = QUERY_GROUPS.iter().any(|id| repair.deleted.contains(*id));
-    let is_early = is_down && brings_configuration(plan) && !plan.blue_green.is_empty();
+    let is_early = brings_configuration(repair, plan) && !plan.blue_green.is_empty();
     let is_reconfigured = |id: &str| is_early && QUERY_GROUPS.contains(&id) && !repair.deleted.contains(id);
     let is_replaced = |id: &str| repair.replaced_groups.contains(id) || is_reconfigured(id);
     let groups = NODE_GROUPS.iter().filter(|group| is_replaced(group.logical_id));

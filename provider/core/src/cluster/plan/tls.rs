@@ -1,5 +1,7 @@
 //! Finds certificates that would fail their check: those of databases, and the cluster's own.
 
+use std::collections::BTreeSet;
+
 use starburst_schema::codes::input::{ACCESS_NEEDS, UNSUPPORTED_BY_ENGINE};
 use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::network::TRUSTED_CERTIFICATES_SECRET_ARN;
@@ -76,7 +78,7 @@ pub fn outages(before: &Inputs, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let existing = databases(before).into_iter().map(|one| one.tls).filter(|tls| tls.is_within(CATALOGS.path));
     let did_not =
         |tls: &Path| !verifies(before, tls) || before.at(tls).is_null() && plan.template.adds(Feature::ClosedDefaults);
-    let kept = Vec::from_iter(databases(inputs).into_iter().map(|one| one.tls));
+    let kept = BTreeSet::from_iter(databases(inputs).into_iter().map(|one| one.tls));
     let starting = existing.filter(|tls| did_not(tls) && kept.contains(tls) && verifies(inputs, tls));
     let note = |tls: Path| {
         let text = ": if the server needs the new CA, this catalog fails until all nodes are replaced; to avoid that, first apply only ";
