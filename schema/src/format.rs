@@ -12,7 +12,7 @@ mod tests;
 pub use forms::{control, host_and_port, s3_parts};
 pub use normalize::network;
 pub use quantity::{BatchSize, parse_batch_size, parse_duration};
-pub use tables::{Name, parse_tables};
+pub use tables::{Name, overlap, parse_tables};
 
 /// The format of a string.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! The tables of a grant: `CATALOG.SCHEMA.TABLE`. `render/grants.py` of the node program reads the same form.
 
 /// A catalog, schema or table name, in lowercase as in Trino.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Name {
     /// A name in double quotes, matched literally.
     Quoted(String),
@@ -46,6 +46,12 @@ impl Name {
         let (Self::Quoted(text) | Self::Pattern(text)) = self;
         text
     }
+}
+
+/// Returns whether some table matches both, given their names from the same level on.
+#[must_use]
+pub fn overlap(one: &[Name], other: &[Name]) -> bool {
+    one.iter().zip(other).all(|(one, other)| one.overlaps(other))
 }
 
 /// Parses `CATALOG.SCHEMA.TABLE`. Returns `None` for invalid input.

@@ -1,9 +1,10 @@
 //! Invalid authentication and TLS inputs. A preview reports them all at once, before anything changes.
 
 use anyhow::{Result, anyhow, bail};
-use fake_aws::seed;
+use fake_aws::{ACCOUNT, seed};
 use serde_json::{Value as Json, json};
 use starburst_tests::support::deployment::{Program, on_both};
+use starburst_tests::support::pulumi::REGION;
 use starburst_tests::support::terraform::core::Action;
 use starburst_tests::support::with;
 
@@ -75,6 +76,46 @@ fn no_grant_reaches_the_data_of_another_catalog() -> Result<()> {
         {
             let grants = json!([grant("ada", "lake.*.*", allow), grant("ben", "hive.hr.*", "write"), lesser]);
             client.preview(&program.with("presto.accessControl.grants", grants))?.refused("SB1230")?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_metastore_is_recognized_however_it_is_named() -> Result<()> {
+    let grant = |user: &str, tables: &str| json!({ "user": user, "tables": tables, "allow": "read" });
+    let program = Program { inputs: secured(), ..Program::default() }
+        .with("hiveMetastore", json!({ "type": "external", "host": "Meta.corp.example" }))
+        .with("catalogs.lake.iceberg", json!({ "metastore": "glue" }))
+        .with("catalogs.near.iceberg", json!({}));
+    let in_glue = |name: &str, value: &str| json!({ "metastore": "glue", "properties": { (format!("hive.metastore.glue.{name}")): value } });
+    let role = |account: &str| format!("arn:aws:iam::{account}:role/readers");
+    let rest = |account: &str| {
+        let properties = json!({ "iceberg.rest-catalog.warehouse": account });
+        json!({ "metastore": format!("https://glue.{REGION}.amazonaws.com/iceberg"), "properties": properties })
+    };
+    let listed = "thrift://second.corp.example:9083, thrift://meta.corp.example:9083";
+    on_both(|client| {
+        for (catalog, other, is_same) in [
+            ("lake", in_glue("region", REGION), true),
+            ("lake", in_glue("region", "eu-west-3"), false),
+            ("lake", in_glue("catalogid", ACCOUNT), true),
+            ("lake", in_glue("catalogid", "210987654321"), false),
+            ("lake", in_glue("iam-role", &role(ACCOUNT)), true),
+            ("lake", in_glue("iam-role", &role("210987654321")), false),
+            ("lake", rest(ACCOUNT), true),
+            ("lake", rest("210987654321"), false),
+            ("near", json!({ "properties": { "hive.metastore.uri": listed } }), true),
+            ("near", json!({ "metastore": "thrift://meta.corp.example:9084" }), false),
+        ] {
+            let grants = json!([grant("ada", &format!("{catalog}.hr.*")), grant("ben", "other.hr.reviews")]);
+            let program = program.with("catalogs.other.iceberg", other).with("presto.accessControl.grants", grants);
+            let preview = client.preview(&program)?;
+            if is_same {
+                preview.refused("SB1230")?
+            } else {
+                preview.success()?
+            };
         }
         Ok(())
     })

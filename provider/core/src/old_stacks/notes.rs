@@ -16,7 +16,7 @@ use crate::cluster::inputs::data_volumes::DATA_VOLUMES;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::engine::disables;
 use crate::cluster::inputs::glue::may_write;
-use crate::cluster::inputs::{catalogs, web_ports};
+use crate::cluster::inputs::{catalogs, metastores, web_ports};
 use crate::cluster::plan::tls;
 use crate::failure::{Message, Violation};
 use crate::path::Path;
@@ -79,7 +79,7 @@ pub fn missing_inputs(prior: &Prior, inputs: &Inputs, plan: &Plan) -> impl Itera
             networks(&superset::EXTERNAL_ACCESS_CIDRS, "Superset"),
         ),
         (plan.template.adds(Feature::FailsClosed) && both(&|one| one.is_written(&access::OIDC_ISSUER)), audiences),
-        (closes && both(&catalogs::has_any_in_glue), glue),
+        (closes && both(&metastores::has_any_in_glue), glue),
     ];
     let missing = all.into_iter().filter(|(applies, (field, ..))| *applies && !inputs.is_written(field));
     let without_tls = |inputs: &Inputs| {
@@ -133,7 +133,7 @@ fn lost_access(prior: &Prior, inputs: &Inputs, plan: &Plan) -> Vec<Message> {
     let closes = plan.template.adds(Feature::ClosedDefaults);
     let has_own_files =
         [&presto::COORDINATOR_CONFIGURATION, &presto::BOOTSTRAP_SCRIPT].iter().any(|one| inputs.is_written(one));
-    let has_other_glue = has_own_files && !catalogs::has_any_in_glue(inputs);
+    let has_other_glue = has_own_files && !metastores::has_any_in_glue(inputs);
     let were_ports_open = prior.private_state.derived.get(web_ports::PARAMETER).is_none_or(|ports| ports != "closed");
     let all = [
         (
@@ -231,6 +231,7 @@ fn refused_statements(inputs: &Inputs, plan: &Plan) -> Option<Message> {
     let is_trino = engine.trino_release().is_some();
     let all = [
         ("hive-columns", hive, "DROP COLUMN and RENAME COLUMN where a Hive table's files would be misread"),
+        ("hive-columns", hive, "writes of values that a Hive table would change, such as NULL in CSV"),
         ("hive-buckets", hive, "inserts into Hive tables with bucketing_version=2"),
         ("table-folders", is_trino && (hive || iceberg || delta), "a new table or schema in another table's folder"),
         ("table-folders", is_trino && hive, "DELETE of whole partitions of an external Hive table"),

@@ -96,5 +96,6 @@ pub static GRANT_REACHES_FURTHER: Code = Code::new(
     "a grant reaches what another catalog gives to others",
     "Catalogs that share a metastore show the same schemas and views, and those with the same connector also the same \
      tables. So `lake.*.*` includes the views in `hive.hr.*`, which run with their owner's rights.",
-    "Name the grant's schemas. If the access is intended, give the same user or group a grant on the other catalog.",
+    "Name the grant's schemas. If the access is intended, give the same user or group a grant on the other catalog. \
+     A Glue catalog with its own access key can be in any account, so name that in `hive.metastore.glue.catalogid`.",
 );

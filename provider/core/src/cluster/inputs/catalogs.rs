@@ -3,7 +3,7 @@
 //!
 //! Source of the properties: Trino's documentation, the page of each connector and "Metastores".
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use starburst_schema::fields::catalogs::{ANY, CATALOGS};
@@ -37,19 +37,7 @@ pub const LONGEST_ARNS: usize = 1400;
 /// The input of an Iceberg catalog in Amazon S3 Tables.
 pub const TABLE_BUCKET: &str = "tableBucketArn";
 /// Properties that select a metastore explicitly.
-const METASTORES: [&str; 3] = ["hive.metastore", "hive.metastore.uri", "iceberg.catalog.type"];
-/// Properties that tell metastores of one kind apart.
-const METASTORE_PLACES: [&str; 9] = [
-    "hive.metastore.uri",
-    "hive.metastore.thrift.catalog-name",
-    "hive.metastore.glue.catalogid",
-    "hive.metastore.glue.region",
-    "hive.metastore.glue.iam-role",
-    "hive.metastore.glue.aws-access-key",
-    "iceberg.rest-catalog.uri",
-    "iceberg.rest-catalog.warehouse",
-    "iceberg.rest-catalog.prefix",
-];
+pub const METASTORES: [&str; 3] = ["hive.metastore", "hive.metastore.uri", "iceberg.catalog.type"];
 
 /// A line of a property file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -99,7 +87,9 @@ impl Line {
 }
 
 impl Connector<'_> {
-    fn value(&self, key: &str) -> &Value {
+    /// Returns one of its inputs.
+    #[must_use]
+    pub fn value(&self, key: &str) -> &Value {
         self.fields.at(&Path::root().key(key))
     }
 
@@ -282,7 +272,8 @@ pub fn with_secret_references(inputs: &Inputs, version: u32) -> Inputs {
 }
 
 /// Returns each catalog with the lines of its file.
-fn files(inputs: &Inputs) -> Vec<(String, Vec<Line>)> {
+#[must_use]
+pub fn files(inputs: &Inputs) -> Vec<(String, Vec<Line>)> {
     let catalogs = inputs.value(&CATALOGS);
     let metastore = inputs.value(&hive_metastore::TYPE);
     let metastore = metastore.as_text().unwrap_or_default();
@@ -341,54 +332,6 @@ pub fn use_glue(inputs: &Inputs) -> bool {
 #[must_use]
 pub fn nodes_use_glue(inputs: &Inputs) -> bool {
     inputs.is(&hive_metastore::TYPE, "glue") || use_glue(inputs)
-}
-
-/// Like [`nodes_use_glue`], and also counts a catalog whose own properties select AWS Glue.
-#[must_use]
-pub fn has_any_in_glue(inputs: &Inputs) -> bool {
-    let selects_glue = |line: &Line| {
-        matches!(line, Line::Property(name, value)
-            if METASTORES.contains(&name.as_str()) && value.trim().to_lowercase().starts_with("glue"))
-    };
-    nodes_use_glue(inputs) || files(inputs).iter().any(|(_, lines)| lines.iter().any(selects_glue))
-}
-
-/// Where a catalog keeps its schemas, tables and views.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Storage {
-    /// The connector, which decides the format of the tables.
-    pub connector: String,
-    /// The properties that select the metastore. They are equal for catalogs that share it.
-    pub metastore: BTreeSet<String>,
-}
-
-/// Returns the catalogs that have a metastore, including the cluster's own `hive`.
-#[must_use]
-pub fn with_metastore(inputs: &Inputs) -> BTreeMap<String, Storage> {
-    let of_cluster = if inputs.is(&hive_metastore::TYPE, "glue") { "glue" } else { "cluster" };
-    let mut all = BTreeMap::new();
-    if !inputs.is(&hive_metastore::TYPE, "none") {
-        all.insert(
-            "hive".to_owned(),
-            Storage { connector: "hive".to_owned(), metastore: [of_cluster.to_owned()].into() },
-        );
-    }
-    for (catalog, lines) in files(inputs) {
-        let last = |wanted: &str| {
-            lines.iter().rev().find_map(|line| match line {
-                Line::Property(name, value) if name == wanted => Some(value.trim().to_lowercase()),
-                _ => None,
-            })
-        };
-        let is_glue = METASTORES.into_iter().filter_map(last).any(|value| value.starts_with("glue"));
-        let mut metastore = BTreeSet::from_iter(METASTORE_PLACES.into_iter().filter_map(last));
-        metastore.extend(is_glue.then(|| "glue".to_owned()));
-        metastore.extend(lines.contains(&Line::Metastore).then(|| of_cluster.to_owned()));
-        if let Some(connector) = last("connector.name").filter(|_| !metastore.is_empty()) {
-            all.insert(catalog, Storage { connector, metastore });
-        }
-    }
-    all
 }
 
 /// Escapes a value for a property file. The result is ASCII and does not contain the line separator `|`.

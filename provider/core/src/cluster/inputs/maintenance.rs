@@ -1,7 +1,7 @@
 //! Accessors for the entries of `presto.maintenance`.
 
 use starburst_schema::fields::maintenance::MAINTENANCE;
-use starburst_schema::format::{Name, parse_tables};
+use starburst_schema::format::{Name, overlap, parse_tables};
 
 use super::effective::Inputs;
 use crate::path::Path;
@@ -24,7 +24,7 @@ impl Entry<'_> {
     /// Returns whether a table can match both.
     #[must_use]
     pub fn overlaps(&self, other: &Self) -> bool {
-        self.names.iter().zip(&other.names).all(|(one, other)| one.overlaps(other))
+        overlap(&self.names, &other.names)
     }
 }
 

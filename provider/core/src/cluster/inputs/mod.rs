@@ -21,6 +21,7 @@ pub mod local_files;
 pub(crate) mod long_lists;
 pub mod maintenance;
 pub mod marks;
+pub(crate) mod metastores;
 pub mod mirror;
 pub(crate) mod ownership;
 pub mod parameters;

@@ -3,9 +3,9 @@
 use starburst_schema::fields::maintenance::MAINTENANCE;
 
 use crate::cluster::api::Prior;
-use crate::cluster::inputs::catalogs;
 use crate::cluster::inputs::effective::Inputs;
 use crate::cluster::inputs::maintenance::{Entry, entries};
+use crate::cluster::inputs::metastores;
 use crate::failure::Message;
 
 type Days = fn(&Entry<'_>) -> Option<i64>;
@@ -20,7 +20,7 @@ const DELETIONS: [(Days, &str); 2] = [
 #[must_use]
 pub fn deletions(prior: &Prior, inputs: &Inputs) -> Vec<Message> {
     let (old, new) = (Vec::from_iter(entries(&prior.inputs)), Vec::from_iter(entries(inputs)));
-    let (had, mut added) = (catalogs::with_metastore(&prior.inputs), catalogs::with_metastore(inputs));
+    let (had, mut added) = (metastores::of_catalogs(&prior.inputs), metastores::of_catalogs(inputs));
     added.retain(|name, storage| storage.connector == "iceberg" && had.get(name) != Some(storage));
     let mut notes = Vec::new();
     for (at, entry) in new.iter().enumerate() {

@@ -26,7 +26,7 @@ use self::account::{
     storage, tags,
 };
 use self::case::Case;
-use self::configuration::{files, property_values, worker_capacity};
+use self::configuration::{files, property_values, shared_metastores, worker_capacity};
 use self::folders::Folders;
 use self::scope::Scope;
 use super::api::{Context, Plan, Prior, Replaces, Requester, Settings};
@@ -125,6 +125,7 @@ pub async fn preflight(
     if !is_custom && !plan.template.stays_old() {
         account::of_bundled_template(context, &case, &mut found).await;
         configuration::of_inputs(ports, &case, &mut found).await;
+        shared_metastores::rules(ports, &case, &mut found).await?;
     }
     let folder_threads = worker_capacity::rules(ports, &case, &mut found).await;
     let (restores, snapshot_sizes) = snapshots::rules(ports, &case, &mut found).await?;

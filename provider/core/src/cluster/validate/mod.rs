@@ -27,7 +27,6 @@ mod s3;
 mod scaling;
 pub mod settings;
 mod shape;
-mod shared_metastores;
 mod spot;
 mod stack;
 mod storage;
@@ -74,7 +73,6 @@ pub static RULES: &[&[Rule]] = &[
     alluxio::RULES,
     embedded_cache::RULES,
     preload::RULES,
-    shared_metastores::RULES,
     maintenance::RULES,
     metastore::RULES,
     endpoints::RULES,

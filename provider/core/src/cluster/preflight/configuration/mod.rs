@@ -32,6 +32,7 @@ mod removed;
 mod reserved_lines;
 mod s3_settings;
 mod server_config;
+pub mod shared_metastores;
 mod shared_properties;
 mod single_machine;
 mod spooling;
