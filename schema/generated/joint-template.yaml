@@ -1453,7 +1453,7 @@ Mappings:
         python3 -c 'import base64, json, lzma, sys
         text = "".join(json.load(open(piece))["Node"] for piece in sys.argv[1:])
         print(end=text if "\n" in text else lzma.decompress(base64.b85decode(text)).decode())' "$@" >node.sh 2>/dev/null && rm "$@"
-        sha256sum node.sh | grep -q 9390f364ee634a82c8fa6cd8c4f5a907a59fbdb1713fb5b256e0d7090604e752 && exec bash node.sh boot
+        sha256sum node.sh | grep -q 1ea21a86494ae91cb258c907f6d0e800fcc2bf7dfa08926ad325170406613d2a && exec bash node.sh boot
         ! grep -q 'not exist' errors
         }
         for _ in {1..60}; do
@@ -5819,6 +5819,7 @@ Resources:
             "GrantedLocations": HIVE + ICEBERG + DELTA,
             "HiveBuckets": HIVE,
             "HiveColumns": HIVE,
+            "HiveValues": HIVE,
             "NestedFolders": HIVE + ICEBERG + DELTA,
             "OrphanFiles": ICEBERG,
             "PartitionColumns": ICEBERG,
@@ -5833,6 +5834,8 @@ Resources:
             "Uuids": ICEBERG,
         }
 
+        OF_WRITERS = ("HiveValues",)
+
         OF_SDK = {"GlueCommits": ICEBERG, "TransactionalTables": HIVE, "YoungFiles": HIVE}
 
         ACCESS_CONTROL = "AccessRules"
@@ -5844,6 +5847,7 @@ Resources:
         }
 
         EXPRESSION_RULES = ("RemoveRedundantMatchClauses", "RemoveRedundantSwitchClauses", "SimplifyContinuousInValues")
+        ENGINE_FILE = "starburst-engine.properties"
 
 
         def extensions(settings, engine):
@@ -5852,6 +5856,8 @@ Resources:
                     continue
                 if name in OF_PLUGINS:
                     yield from (Extension(name, folder, guard) for folder in _plugins(OF_PLUGINS[name]))
+                elif name in OF_WRITERS:
+                    yield from _of_connectors(engine, guard, name, {})
                 elif name not in (*OF_SDK, *OF_CONNECTORS, ACCESS_CONTROL):
                     yield Extension(
                         name, paths.TRINO / "lib", guard, copy_of="DisabledRule" if name in EXPRESSION_RULES else ""
@@ -5871,12 +5877,15 @@ Resources:
                 for folder in _plugins(OF_SDK[name]):
                     yield Extension(name, folder, guard, resources={HANDLERS: f"{name}\n"})
             else:
-                resources["starburst-guards.properties"] = f"{name}={guard}\n"
-                resources["starburst-engine.properties"] = properties.write(
-                    {"spi": engine.spi, "glue-writes": settings.glue_writes}
-                )
-                for folder in _plugins(OF_CONNECTORS[name]):
-                    yield Extension(name, folder, guard, resources=resources, wraps_plugin=True)
+                resources[ENGINE_FILE] = properties.write({"glue-writes": settings.glue_writes})
+                yield from _of_connectors(engine, guard, name, resources)
+
+
+        def _of_connectors(engine, guard, name, resources):
+            resources["starburst-guards.properties"] = f"{name}={guard}\n"
+            resources[ENGINE_FILE] = properties.write({"spi": engine.spi}) + resources.get(ENGINE_FILE, "")
+            for folder in _plugins(OF_CONNECTORS[name]):
+                yield Extension(name, folder, guard, resources=resources, wraps_plugin=True)
 
 
         def _plugins(names):
@@ -9740,6 +9749,7 @@ Resources:
 
             static final String CONNECTOR = "connector.name";
             static final String CATALOG = "catalog.name";
+            static final String CONTEXT = "connector.context";
 
             private Guards() {}
 
@@ -9764,7 +9774,9 @@ Resources:
 
             private static void requireMethods() throws ReflectiveOperationException {
                 var known = new TreeSet<String>();
-                Arrays.stream(spi("connector.ConnectorMetadata").getMethods()).forEach(method -> known.add(method.getName()));
+                for (String type : List.of("ConnectorMetadata", "ConnectorPageSinkProvider")) {
+                    Arrays.stream(spi("connector." + type).getMethods()).forEach(method -> known.add(method.getName()));
+                }
                 for (Guard guard : newGuards()) {
                     if (!known.containsAll(guard.methods)) {
                         String name = LISTED.getString(guard.getClass().getName());
@@ -9793,9 +9805,12 @@ Resources:
                             var properties = new HashMap<Object, Object>((Map<?, ?>) call.argument(Map.class));
                             properties.put(CONNECTOR, Call.ask(proxy, "getName"));
                             properties.put(CATALOG, call.argument(String.class));
+                            properties.put(CONTEXT, call.argument(spi("connector.ConnectorContext")));
                             return guarded(result, returned, properties, newGuards());
                         case "ConnectorMetadata":
                             return guarded(result, returned, catalog, guards.stream().map(Guard::forTransaction).collect(toList()));
+                        case "ConnectorPageSinkProvider":
+                            return guarded(result, returned, catalog, guards);
                         default:
                             return result;
                     }
@@ -9888,6 +9903,237 @@ Resources:
             }
         }
         EOF
+        cat >starburst_node/guards/HiveFormat.java <<'EOF'
+        import static java.nio.charset.StandardCharsets.ISO_8859_1;
+        import static java.nio.charset.StandardCharsets.UTF_8;
+
+        import java.util.ArrayList;
+        import java.util.Arrays;
+        import java.util.Base64;
+        import java.util.Collection;
+        import java.util.List;
+        import java.util.Map;
+        import java.util.StringJoiner;
+
+
+
+
+
+        final class HiveFormat {
+
+            private static final String DELIMITERS = "\1\2\3\4\5\6\7\10\13\16\17\20\21\22\23\24\25\26\27\30\31\32\34\35\36\37";
+            private static final String BYTE_ORDER_MARK = "\357\273\277";
+
+            interface Rule {
+                void check(Object value) throws Throwable;
+            }
+
+            private interface Encoder {
+                String text(Object value) throws Throwable;
+            }
+
+
+            static final class Changed extends Exception {
+                Changed(String message) {
+                    super(message);
+                }
+            }
+
+            private final String format;
+            private final Map<?, ?> properties;
+            private final int columns;
+            private final String delimiters;
+            private final String nullMarker;
+
+            HiveFormat(String format, Map<?, ?> properties, int columns) {
+                this.format = format;
+                this.properties = properties;
+                this.columns = columns;
+                delimiters = delimiter(property("field.delim", property("serialization.format", "")), '\1')
+                        + delimiter(property("collection.delim", property("colelction.delim", "")), '\2')
+                        + delimiter(property("mapkey.delim", ""), '\3')
+                        + DELIMITERS.substring(3);
+                nullMarker = bytes(property("serialization.null.format", "\\N"));
+            }
+
+
+            Rule rule(Object type, int place) throws Throwable {
+                boolean takesRest = place == columns - 1 && property("serialization.last.column.takes.rest", "").equalsIgnoreCase("true");
+                String separator = takesRest ? "" : delimiters.substring(0, 1);
+                switch (format) {
+                    case "TEXTFILE":
+                        return inLine(encoder(type, 1, separator), place);
+                    case "SEQUENCEFILE":
+                        return encoder(type, 1, separator)::text;
+                    case "RCTEXT":
+                        return encoder(type, 1, "")::text;
+                    case "CSV":
+                        return inLine(csv(), place);
+                    case "JSON":
+
+                        return type.toString().matches(HiveValues.IS_PRESTODB ? ".*(varbinary|double|real).*" : ".*varbinary.*") ? this::checkJson : null;
+                    default:
+                        return null;
+                }
+            }
+
+            private Rule inLine(Encoder encoder, int place) {
+                boolean canStartFile = place == 0 && property("skip.header.line.count", "0").equals("0");
+                return value -> {
+                    String text = encoder.text(value);
+                    require(text.indexOf('\n') < 0 && text.indexOf('\r') < 0, "a line break");
+                    require(!(canStartFile && text.startsWith(BYTE_ORDER_MARK)), "a byte order mark at the start of a row");
+                };
+            }
+
+
+            private Encoder encoder(Object type, int level, String around) throws Throwable {
+                String kind = type.getClass().getSimpleName();
+                Encoder encoder = kind.matches("(Array|Map|Row)Type") ? nested(type, kind, level, around) : scalar(kind, around);
+                return value -> {
+                    if (value == null) {
+                        return nullMarker;
+                    }
+                    String text = encoder.text(value);
+                    if (text.equals(nullMarker)) {
+                        throw changed(value instanceof List ? "an array or row like this one, which would be read as NULL"
+                                : "the text '" + nullMarker + "', which would be read as NULL");
+                    }
+                    return text;
+                };
+            }
+
+            private Encoder nested(Object type, String kind, int level, String around) throws Throwable {
+                var types = (List<?>) Call.ask(type, "getTypeParameters");
+                String between = delimiters.substring(level, level + 1);
+                if (kind.equals("MapType")) {
+                    char afterKey = delimiters.charAt(level + 1);
+                    Encoder keys = encoder(types.get(0), level + 2, around + between + afterKey);
+                    Encoder values = encoder(types.get(1), level + 2, around + between);
+                    return value -> {
+                        var text = new StringJoiner(between);
+                        for (var entry : ((Map<?, ?>) value).entrySet()) {
+                            text.add(keys.text(entry.getKey()) + afterKey + values.text(entry.getValue()));
+                        }
+                        return text.toString();
+                    };
+                }
+                var encoders = new ArrayList<Encoder>();
+                for (Object inner : types) {
+                    encoders.add(encoder(inner, level + 1, around + between));
+                }
+                boolean isArray = kind.equals("ArrayType");
+                return value -> {
+                    var elements = (List<?>) value;
+                    var text = new StringJoiner(between);
+                    for (int at = 0; at < elements.size(); at++) {
+                        text.add(encoders.get(isArray ? 0 : at).text(elements.get(at)));
+                    }
+                    require(!isArray || elements.isEmpty() || text.length() > 0, "an array whose only element is empty");
+                    return text.toString();
+                };
+            }
+
+            private Encoder scalar(String kind, String around) {
+                boolean isEscaped = kind.matches("(Varchar|Char)Type") && properties.containsKey("escape.delim");
+                String escape = delimiter(property("escape.delim", ""), '\\');
+
+                String lost = !isEscaped ? around : Guards.SPI.contains("trino") ? around.replace(delimiters.substring(0, 1), "") : "";
+                boolean isUnpadded = kind.equals("CharType") && format.equals("RCTEXT") && HiveValues.IS_PRESTODB;
+                return value -> {
+                    String text = isBinary(value) ? Base64.getEncoder().encodeToString(binary(value)) : bytes(value.toString());
+                    requireNone(text, lost, "its delimiter");
+                    if (isEscaped) {
+                        return text.replace(escape, escape + escape);
+                    }
+                    return isUnpadded ? text.replaceFirst(" +$", "") : text;
+                };
+            }
+
+
+            private Encoder csv() {
+                char quote = (property("quoteChar", "") + '"').charAt(0);
+                char escape = (property("escapeChar", "") + '"').charAt(0);
+                String unescaped = escape == '\0' ? "\0" + quote : escape != '"' ? "" : quote == '"' ? "\\" : "\\\"" + quote;
+                String lost = unescaped + (quote == '\0' ? "\0" + (property("separatorChar", "") + ',').charAt(0) : "");
+                return value -> {
+                    if (value == null) {
+                        if (columns > 1) {
+                            throw new Changed("CSV would store NULL as an empty string. Write one with COALESCE, or use the format ORC or PARQUET");
+                        }
+                        return "";
+                    }
+                    String text = value.toString();
+                    requireNone(text, lost, "the character");
+                    if (quote == '\0') {
+                        require(text.indexOf(escape) != 0, "a value that starts with its escape character");
+                        require(columns > 1 || !text.isEmpty(), "an empty row");
+                    }
+                    return quote == '\0' ? bytes(text) : quote + text;
+                };
+            }
+
+            private void checkJson(Object value) throws Throwable {
+                if (value instanceof Map) {
+                    checkJson(((Map<?, ?>) value).keySet());
+                    checkJson(((Map<?, ?>) value).values());
+                } else if (value instanceof Collection) {
+                    for (Object element : (Collection<?>) value) {
+                        checkJson(element);
+                    }
+                } else if (value instanceof Double || value instanceof Float) {
+                    require(Double.isFinite(((Number) value).doubleValue()), "NaN or an infinity");
+                } else if (value != null && isBinary(value)) {
+                    byte[] binary = binary(value);
+                    require(Arrays.equals(binary, new String(binary, UTF_8).getBytes(UTF_8)), "bytes that are not UTF-8");
+                }
+            }
+
+            private void requireNone(String text, String characters, String what) throws Changed {
+                for (int at = 0; at < characters.length(); at++) {
+                    char found = characters.charAt(at);
+                    if (text.indexOf(found) >= 0) {
+                        throw changed(what + (found >= ' ' && found <= '~' ? " '" + found + "'" : " chr(" + (int) found + ")") + " in a value");
+                    }
+                }
+            }
+
+            private void require(boolean isStored, String what) throws Changed {
+                if (!isStored) {
+                    throw changed(what);
+                }
+            }
+
+            private Changed changed(String what) {
+                return new Changed(format + " cannot store " + what + ". Change the value, or use the format ORC or PARQUET");
+            }
+
+            private String property(String name, String otherwise) {
+                return properties.get(name) == null ? otherwise : properties.get(name).toString();
+            }
+
+
+            private static String delimiter(String property, char otherwise) {
+                try {
+                    return String.valueOf((char) (Byte.parseByte(property) & 0xff));
+                } catch (NumberFormatException notNumber) {
+                    return String.valueOf(property.isEmpty() ? otherwise : (char) (property.charAt(0) & 0xff));
+                }
+            }
+
+            private static String bytes(String text) {
+                return new String(text.getBytes(UTF_8), ISO_8859_1);
+            }
+
+            private static boolean isBinary(Object value) {
+                return value.getClass().getName().endsWith(".SqlVarbinary");
+            }
+
+            private static byte[] binary(Object value) throws ReflectiveOperationException {
+                return (byte[]) value.getClass().getMethod("getBytes").invoke(value);
+            }
+        }
+        EOF
         cat >starburst_node/guards/HiveProperties.java <<'EOF'
         import com.facebook.presto.common.predicate.TupleDomain;
         import com.facebook.presto.spi.*;
@@ -9913,6 +10159,134 @@ Resources:
                     }
                 }
                 return otherwise;
+            }
+        }
+        EOF
+        cat >starburst_node/guards/HiveValues.java <<'EOF'
+        import java.lang.reflect.Method;
+        import java.lang.reflect.Proxy;
+        import java.util.ArrayList;
+        import java.util.Arrays;
+        import java.util.Comparator;
+        import java.util.HashMap;
+        import java.util.List;
+        import java.util.Map;
+        import java.util.Optional;
+        import java.util.Set;
+
+
+
+
+
+        final class HiveValues extends Guard {
+            static final boolean IS_PRESTODB = Guards.SPI.contains("facebook");
+            private static final String TYPES = IS_PRESTODB ? "com.facebook.presto.common" : Guards.SPI;
+            private static final Set<String> NULL_PARTITIONS = Set.of("", "\\N", "__HIVE_DEFAULT_PARTITION__");
+            private static final String GREGORIAN_CALENDAR = "1582-10-15";
+
+            private interface PageCheck {
+                void check(Object page) throws Throwable;
+            }
+
+            HiveValues() {
+                super("createPageSink");
+            }
+
+            @Override
+            boolean watches(Call call) {
+
+                return call.name().matches("create(Page|Merge)Sink") && call.arguments[2].getClass().getSimpleName().startsWith("Hive");
+            }
+
+            @Override
+            void check(Call call) throws Throwable {
+                var checks = checks(call);
+                if (checks.isEmpty()) {
+                    return;
+                }
+                Object sink = call.proceed();
+                Class<?> page = Class.forName(TYPES + ".Page");
+                Class<?>[] type = {call.method.getReturnType()};
+                call.answer(Proxy.newProxyInstance(getClass().getClassLoader(), type, (proxy, method, arguments) -> {
+                    var inner = new Call(sink, method, arguments, call.catalog);
+                    if (inner.indexOf(page) >= 0) {
+                        for (PageCheck check : checks) {
+                            check.check(inner.argument(page));
+                        }
+                    }
+                    return inner.proceed();
+                }));
+            }
+
+            private static List<PageCheck> checks(Call call) throws Throwable {
+                Object table = call.name().equals("createMergeSink") ? Call.ask(call.arguments[2], "getInsertHandle") : call.arguments[2];
+                var columns = (List<?>) Call.ask(table, "getInputColumns");
+                var data = new ArrayList<Object>();
+                for (Object column : columns) {
+                    if (!(Boolean) Call.ask(column, "isPartitionKey")) {
+                        data.add(column);
+                    }
+                }
+                Object name = Call.ask(table, data.size() < columns.size() ? "getPartitionStorageFormat" : "getTableStorageFormat");
+                var format = new HiveFormat(name.toString(), properties(table), data.size());
+                var checks = new ArrayList<PageCheck>();
+                for (int channel = 0; channel < columns.size(); channel++) {
+                    Object column = columns.get(channel);
+                    Object type = IS_PRESTODB
+                            ? Call.ask(Call.ask(call.catalog.get(Guards.CONTEXT), "getTypeManager"), "getType", Call.ask(column, "getTypeSignature"))
+                            : Call.ask(column, "getType");
+                    var rule = data.contains(column) ? format.rule(type, data.indexOf(column)) : partitionRule(type);
+                    if (rule != null) {
+                        checks.add(pageCheck(call.arguments[1], channel, Call.ask(column, "getName"), type, rule));
+                    }
+                }
+                return checks;
+            }
+
+
+            private static Map<Object, Object> properties(Object handle) throws Throwable {
+                if (handle.getClass().getSimpleName().equals("HiveOutputTableHandle")) {
+                    return new HashMap<>((Map<?, ?>) Call.ask(handle, "getAdditionalTableParameters"));
+                }
+                Object table = ((Optional<?>) Call.ask(Call.ask(handle, "getPageSinkMetadata"), "getTable")).orElseThrow();
+                var properties = new HashMap<Object, Object>((Map<?, ?>) Call.ask(Call.ask(table, "getStorage"), "getSerdeParameters"));
+                properties.putAll((Map<?, ?>) Call.ask(table, "getParameters"));
+                return properties;
+            }
+
+            private static HiveFormat.Rule partitionRule(Object type) {
+                if (IS_PRESTODB && Set.of("date", "timestamp").contains(type.toString())) {
+                    return value -> {
+                        if (value != null && value.toString().compareTo(GREGORIAN_CALENDAR) < 0) {
+                            throw new HiveFormat.Changed("a partition value before " + GREGORIAN_CALENDAR + " would move by some days. Use an Iceberg table");
+                        }
+                    };
+                }
+                return !type.toString().contains("char") ? null : value -> {
+                    if (value != null && NULL_PARTITIONS.contains(value)) {
+                        throw new HiveFormat.Changed("the partition value '" + value + "' would be read as NULL. Write NULL with NULLIF, or use an Iceberg table");
+                    }
+                };
+            }
+
+            private static PageCheck pageCheck(Object session, int channel, Object name, Object type, HiveFormat.Rule rule) throws Throwable {
+                Method block = Class.forName(TYPES + ".Page").getMethod("getBlock", int.class);
+                Method read = Arrays.stream(Class.forName(TYPES + ".type.Type").getMethods())
+                        .filter(method -> method.getName().equals("getObjectValue"))
+                        .min(Comparator.comparing(Method::getParameterCount))
+                        .orElseThrow();
+                Object settings = IS_PRESTODB ? Call.ask(session, "getSqlFunctionProperties") : session;
+                return page -> {
+                    Object values = block.invoke(page, channel);
+                    int rows = (Integer) Call.ask(page, "getPositionCount");
+                    try {
+                        for (int row = 0; row < rows; row++) {
+                            rule.check(read.getParameterCount() == 2 ? read.invoke(type, values, row) : read.invoke(type, settings, values, row));
+                        }
+                    } catch (HiveFormat.Changed changed) {
+                        throw refusal("Cannot write the column " + name + " of this Hive table, because " + changed.getMessage());
+                    }
+                };
             }
         }
         EOF
@@ -10256,6 +10630,10 @@ Resources:
             }
         }
         EOF
+  NodeScript7H:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/guards/RenamedFields.java <<'EOF'
         import java.util.HashMap;
         import java.util.Map;
@@ -10666,10 +11044,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7H:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/guards/YoungFiles.java <<'EOF'
         import com.amazonaws.Request;
         import com.amazonaws.Response;
@@ -10790,7 +11164,7 @@ Resources:
         from starburst_node.maintenance import tables
         from starburst_node.maintenance.entries import Entry, most_careful
         from starburst_node.maintenance.session import GiveWayError, Session
-        from starburst_node.maintenance.tables import History, Table
+        from starburst_node.maintenance.tables import Folders, History, Table
         from starburst_node.own_queries import QueryError
 
 
@@ -10838,7 +11212,7 @@ Resources:
                 self._has_folder_guard = has_folder_guard
                 self._reads_nested_deletes = reads_nested_deletes
                 self._may_delete = may_delete
-                self._folders: dict[Table, str] | NodeError | None = None
+                self._folders: dict[Table, Folders] | NodeError | None = None
 
             def run(self):
                 listed: list[Table] = []
@@ -10925,16 +11299,18 @@ Resources:
             def _clean(self, table, state, change):
                 try:
                     folders = self._all_folders()
-                    tables.check_owns_its_files(self._session.read, table, folders)
-                    aliases = [one for one, folder in folders.items() if folder == folders[table]]
+                    aliases = tables.check_owns_its_files(self._session.read, table, folders)
                     entry = most_careful(filter(None, (self._entry(*astuple(one)) for one in aliases)))
                     self._session.confirm_list()
                     if entry.expire_days:
                         change(tables.expiry(self._session.read, table, entry.expire_days))
                     if entry.orphan_days and not self._has_folder_guard:
                         raise NodeError("orphans are not removed without the guard table-folders")
-                    if entry.orphan_days and not tables.UNIQUE_FOLDER.search(folders[table]):
+                    if entry.orphan_days and not tables.UNIQUE_FOLDER.search(folders[table].own):
                         raise NodeError("orphans are not removed, because another table could have the same folder")
+
+                    if entry.orphan_days and (unknown := tables.catalogs(self._session.read, "lakehouse")):
+                        raise NodeError(f"orphans are not removed, because the lakehouse catalog {unknown[0]} may use them")
                     if entry.orphan_days:
                         change(tables.orphan_removal(table, entry.orphan_days))
                     state.cleaning_problem, state.clean_at = "", time.time() + tables.DAY_SECONDS
@@ -10947,19 +11323,19 @@ Resources:
                     read = self._session.read
                     try:
                         found = [one for name in self._catalogs() for one in tables.in_catalog(read, name, lambda _: True)]
-                        self._folders = {table: folder for table in found if (folder := self._folder(table))}
+                        self._folders = {table: folders for table in found if (folders := self._folders_of(table))}
                     except QueryError as error:
                         self._folders = NodeError(f"no file is deleted, because the folder of a table is unknown: {error}")
                 if isinstance(self._folders, NodeError):
                     raise self._folders
                 return self._folders
 
-            def _folder(self, table):
+            def _folders_of(self, table):
                 try:
-                    return tables.folder(self._session.read, table)
+                    return tables.folders_of(self._session.read, table)
                 except QueryError as error:
                     if tables.is_dropped(self._session.read, table):
-                        return ""
+                        return None
                     raise QueryError(f"{table}: {error}") from None
         EOF
         cat >starburst_node/maintenance/session.py <<'EOF'
@@ -11079,6 +11455,8 @@ Resources:
         UNIQUE_FOLDER = re.compile("-[0-9a-f]{32}$")
         OTHER_SCHEMES = "^s3[an]:"
 
+        DATA_PATHS = ("write.data.path", "write.object-storage.path", "write.folder-storage.path")
+
 
         @dataclass(frozen=True, order=True)
         class Table:
@@ -11102,10 +11480,16 @@ Resources:
             compacted: float | None
 
 
-        def catalogs(query):
-            return [
-                row[0] for row in query("SELECT catalog_name FROM system.metadata.catalogs WHERE connector_name = 'iceberg'")
-            ]
+        @dataclass(frozen=True)
+        class Folders:
+            own: str
+
+            of_data: list[str]
+
+
+        def catalogs(query, connector= "iceberg"):
+            listing = f"SELECT catalog_name FROM system.metadata.catalogs WHERE connector_name = {_texts([connector])}"
+            return [row[0] for row in query(listing)]
 
 
         def in_catalog(query, catalog, has_schema):
@@ -11187,12 +11571,22 @@ Resources:
 
 
 
+
             snapshots, start = table.sql("$snapshots"), f"to_unixtime(current_timestamp) - {days * DAY_SECONDS}"
+            log = table.sql("$metadata_log_entries")
+            if query(
+                f"SELECT 1 FROM {snapshots} WHERE parent_id IS NULL AND to_unixtime(committed_at) > {start} "
+                f"AND committed_at <= (SELECT min(timestamp) FROM {log}) "
+                f"AND (SELECT to_unixtime(min(committed_at)) FROM {snapshots}) <= {start} LIMIT 1"
+            ):
+                raise NodeError(
+                    f"no file is deleted for up to {days} days, because the metadata log no longer shows which snapshot "
+                    "CREATE OR REPLACE has replaced. If that recurs, raise the catalog's iceberg.max-previous-versions"
+                )
             ends = (
                 f"SELECT snapshot_id, lead(committed_at) OVER (ORDER BY committed_at) FROM {snapshots}",
                 f"SELECT parent_id, committed_at FROM {snapshots}",
-                "SELECT latest_snapshot_id, lead(timestamp) OVER (ORDER BY timestamp) "
-                f"FROM {table.sql('$metadata_log_entries')}",
+                f"SELECT latest_snapshot_id, lead(timestamp) OVER (ORDER BY timestamp) FROM {log}",
             )
             [[age]] = query(
                 f"SELECT to_unixtime(current_timestamp) - min(to_unixtime(committed_at)) FROM {snapshots} "
@@ -11211,8 +11605,14 @@ Resources:
             return f"ALTER TABLE {table.sql()} EXECUTE {procedure}(retention_threshold => '{seconds}s')"
 
 
-        def folder(query, table):
-            return _metadata_file(query, table).rsplit("/", 2)[0]
+        def folders_of(query, table):
+            paths = [value for key, value in _properties(query, table).items() if key in DATA_PATHS]
+            of_data = [re.sub(OTHER_SCHEMES, "s3:", path).rstrip("/") for path in paths]
+            return Folders(_metadata_file(query, table).rsplit("/", 2)[0], of_data)
+
+
+        def _properties(query, table):
+            return dict(query(f"SELECT key, value FROM {table.sql('$properties')}"))
 
 
         def _metadata_file(query, table):
@@ -11222,14 +11622,15 @@ Resources:
 
         def check_owns_its_files(query, table, folders):
 
-            properties = dict(query(f"SELECT key, value FROM {table.sql('$properties')}"))
+            properties = _properties(query, table)
             if properties.get("gc.enabled", "true").lower() != "true":
                 raise NodeError("no file is deleted, because the table's gc.enabled is false")
-            if not (own := folders.get(table)):
+            if table not in folders:
                 raise NodeError("the table is gone")
-            for other, of_other in folders.items():
-                is_inside = of_other == own or f"{of_other}/".startswith((f"{own}/data/", f"{own}/metadata/"))
-                if is_inside and other != table and not _is_alias(query, table, other):
+            own = folders[table].own
+            inside = [other for other, its in folders.items() if any(_is_inside(one, own) for one in (its.own, *its.of_data))]
+            for other in inside:
+                if other != table and not _is_alias(query, table, other):
                     raise NodeError(f"no file is deleted, because {other} is in the same folder")
 
             data = re.sub(OTHER_SCHEMES, "s3:", properties.get("write.data.path", own)).rstrip("/")
@@ -11237,6 +11638,11 @@ Resources:
             is_own = " OR ".join(f"starts_with({path}, {_texts([f'{one}/'])})" for one in (own, data))
             if found := query(f"SELECT {path} FROM {table.sql('$all_entries')} WHERE NOT ({is_own}) LIMIT 1"):
                 raise NodeError(f"no file is deleted, because it has files outside its folder, such as {found[0][0]}")
+            return inside
+
+
+        def _is_inside(folder, of_table):
+            return folder == of_table or f"{folder}/".startswith((f"{of_table}/data/", f"{of_table}/metadata/"))
 
 
         def _is_alias(query, table, other):
@@ -11248,6 +11654,10 @@ Resources:
         def _texts(texts):
             return ", ".join(quoted(text, "'") for text in texts)
         EOF
+  NodeScript7I:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/node.py <<'EOF'
 
 
@@ -11795,10 +12205,6 @@ Resources:
         # All catalogs of a node share one file cache.
         capability shared-file-cache trino:484-
         EOF
-  NodeScript7I:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/packages/metastore.txt <<'EOF'
         # Hive metastore files from Maven Central: one URI and SHA-256 per line.
         # The archive brings Guava 19 and Derby 10.10; both are deleted from its lib/ before the jars are added.
@@ -12053,6 +12459,7 @@ Resources:
         optimizer-rules ReplaceRedundantJoinWithSource 30988 trino:400-483
         cache-keys YoungFiles - prestodb
         hive-columns HiveColumns - trino prestodb prestosql
+        hive-columns HiveValues - trino prestodb prestosql
         table-folders TableFolders - trino:440-
         table-folders NestedFolders - trino:440-
         table-folders SharedFiles - trino:460-
@@ -12142,6 +12549,10 @@ Resources:
         cat >starburst_node/preload/__init__.py <<'EOF'
 
         EOF
+  NodeScript7J:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/preload/loader.py <<'EOF'
 
 
@@ -12735,10 +13146,6 @@ Resources:
                 return str(error)
             return ""
         EOF
-  NodeScript7J:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/proxy/config.py <<'EOF'
 
 
@@ -13259,6 +13666,10 @@ Resources:
 
 
         EOF
+  NodeScript7K:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/relay/jwt.py <<'EOF'
 
 
@@ -13824,10 +14235,6 @@ Resources:
             refresh = {"security.refresh-period": f"{refresh_seconds}s"} if refresh_seconds else {}
             return properties.write({"access-control.name": name, "security.config-file": path, **refresh})
         EOF
-  NodeScript7K:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/agent.py <<'EOF'
 
 
@@ -14086,6 +14493,10 @@ Resources:
 
             return properties.lines(pair for pair in pairs.split(",") if pair)
         EOF
+  NodeScript7L:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/catalogs.py <<'EOF'
 
 
@@ -14580,10 +14991,6 @@ Resources:
             found = re.match(r" *-(?:agentpath|javaagent):(/[^=\s]*)", option)
             return found[1] if found else None
         EOF
-  NodeScript7L:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/grants.py <<'EOF'
 
 
@@ -15042,6 +15449,10 @@ Resources:
 
             return CREDENTIALS.sub(r"\1\2***", text)
         EOF
+  NodeScript7M:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/login.py <<'EOF'
 
 
@@ -15604,10 +16015,6 @@ Resources:
 
             return text in (login.authenticator(), _access_control())
         EOF
-  NodeScript7M:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/render/properties.py <<'EOF'
 
 
@@ -15883,6 +16290,8 @@ Resources:
                 "protocol.spooling.retrieval-mode": MODES[settings.spooling_mode],
                 "query.client.timeout": f"{PATIENCE_MINUTES}m",
                 "query.min-expire-age": f"{PATIENCE_MINUTES}m",
+
+                "http-server.log.immediate-flush": "true",
             }
 
 
@@ -16124,6 +16533,10 @@ Resources:
             endpoint = partitions.s3_endpoint(config["exchange.s3.region"].strip())
             return properties.write({"exchange.s3.endpoint": endpoint}) + exchange
         EOF
+  NodeScript7N:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/render/trino_cache.py <<'EOF'
 
 
@@ -16852,10 +17265,6 @@ Resources:
             }
         }
         EOF
-  NodeScript7N:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/ExchangeMarkers.java <<'EOF'
         import java.util.ResourceBundle;
         import software.amazon.awssdk.core.SdkRequest;
@@ -17280,6 +17689,10 @@ Resources:
         def decommission(address):
             tool(ADMIN_SHELL, "decommissionWorker", "-a", address, "-w", "5min", timeout=420)
         EOF
+  NodeScript7O:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/aws.py <<'EOF'
 
 
@@ -17805,10 +18218,6 @@ Resources:
             if not process.succeeds("mountpoint", "-q", folder):
                 process.run("mount", *source, folder)
         EOF
-  NodeScript7O:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/downloads.py <<'EOF'
 
 
@@ -18415,6 +18824,10 @@ Resources:
                 active == "active", int(shown["NRestarts"]), status, awaits_restart, shown["Result"] == "oom-kill"
             )
         EOF
+  NodeScript7P:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/metadata.py <<'EOF'
 
 
@@ -18874,10 +19287,6 @@ Resources:
                 return ""
             return text if text.isascii() else ""
         EOF
-  NodeScript7P:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/system/secrets.py <<'EOF'
 
 
@@ -19531,6 +19940,10 @@ Resources:
             except (NodeError, OSError):
                 return ""
         EOF
+  NodeScript7Q:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/system/waiting.py <<'EOF'
 
 
@@ -19810,10 +20223,6 @@ Resources:
                 cache = {"fs.cache.directories": self.folder / "data" / f"{connector}-cache", "fs.cache.max-sizes": "64MB"}
                 return properties.replaced(text, cache) if context.divides_cache else text
         EOF
-  NodeScript7Q:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/warm_up/run.py <<'EOF'
 
 
@@ -20413,6 +20822,10 @@ Resources:
 
             return sum(value - before.get(name, 0) if value >= before.get(name, 0) else value for name, value in now.items())
         EOF
+  NodeScript7R:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/catalogs.py <<'EOF'
 
 
@@ -20657,6 +21070,55 @@ Resources:
                     self._counted = file.tell()
                 return overdue
         EOF
+        cat >starburst_node/watch/direct_readers.py <<'EOF'
+
+
+        from __future__ import annotations
+
+        import os
+        import re
+        import time
+        from datetime import datetime
+
+        from starburst_node import paths
+        from starburst_node.proxy.config import DOWNLOAD_SECONDS, READER_SECONDS
+
+        TAIL_BYTES = 8 * 2**20
+
+
+        REQUEST = re.compile(
+            r"^(\S{19})[.\d]*(\S+)\t(?!127\.0\.0\.1\t)\S+\t\w+\t/v1/(spooled|statement/executing)/(?:[^\t\n]*\t){3}200\t",
+            re.MULTILINE,
+        )
+
+
+        class DirectReaders:
+
+
+            def __init__(self):
+                self._began = time.time()
+
+                self._until = 0.0
+
+            def exist(self):
+                try:
+                    latest = {kind: second + zone for second, zone, kind in REQUEST.findall(_tail())}
+                except OSError:
+
+                    return time.time() < max(self._until, self._began + DOWNLOAD_SECONDS)
+                for kind, written in latest.items():
+                    at = datetime.strptime(written, "%Y-%m-%dT%H:%M:%S%z").timestamp()
+                    self._until = max(self._until, at + (DOWNLOAD_SECONDS if kind == "spooled" else READER_SECONDS))
+                return time.time() < self._until
+
+
+        def _tail():
+            with (paths.TRINO_DATA / "var/log/http-request.log").open("rb") as log:
+                start = log.seek(max(0, log.seek(0, os.SEEK_END) - TAIL_BYTES))
+                if start:
+                    log.readline()
+                return log.read().decode(errors="replace")
+        EOF
         cat >starburst_node/watch/drain.py <<'EOF'
 
 
@@ -20767,10 +21229,6 @@ Resources:
                         self._node.report(self._reported)
                 return PollResult(self._reported, "show the progress in the status tag", REPORT_SECONDS)
         EOF
-  NodeScript7R:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/duty.py <<'EOF'
 
 
@@ -21040,6 +21498,7 @@ Resources:
         from starburst_node.system.log import log
         from starburst_node.system.trino import NO_ANSWER, Counts, Trino
         from starburst_node.watch.abandoned import AbandonedQueries
+        from starburst_node.watch.direct_readers import DirectReaders
         from starburst_node.watch.duty import Duty
         from starburst_node.watch.successor import Successor
 
@@ -21127,6 +21586,7 @@ Resources:
                 self.successor = Successor(cluster, trino)
                 self._abandoned = AbandonedQueries(settings, trino)
                 self._bypasses_proxy = settings.has_https and not proxy.serves_https()
+                self._direct_readers = DirectReaders() if self._bypasses_proxy else None
                 self._denies_queries = False
                 self.has_moved_address = False
                 self._began = self._refused_at = self._used_at = time.monotonic()
@@ -21157,7 +21617,7 @@ Resources:
                         wait = LAST_SLOW_REQUEST if self.successor.slot else LAST_REQUEST
                         self._counts, self._used_at = counts, now + (0 if self._bypasses_proxy else wait)
 
-                    if self._settings.spooling and not counts.running and proxy.has_readers():
+                    if self._settings.spooling and not counts.running and self._has_readers():
                         self._used_at = max(self._used_at, now)
                     if self._bypasses_proxy and not self._denies_queries and now - self._refused_at >= PATIENCE:
                         self._denies_queries, self._used_at = True, now + node_rules.DELAY
@@ -21167,6 +21627,9 @@ Resources:
                         trino_runs=True, queries=counts.running, unused_for=round(max(0, now - self._used_at), 1)
                     )
                 return Observation(machine.runs("presto"), None)
+
+            def _has_readers(self):
+                return bool(self._direct_readers and self._direct_readers.exist()) or proxy.has_readers()
 
             def leave(self):
                 if self._bypasses_proxy:
@@ -21335,6 +21798,10 @@ Resources:
         def _short(problem):
             return redact(problem)[:LONGEST_PROBLEM]
         EOF
+  NodeScript7S:
+    Type: AWS::CloudFormation::WaitConditionHandle
+    Metadata:
+      Node: |
         cat >starburst_node/watch/membership.py <<'EOF'
 
 
@@ -21695,10 +22162,6 @@ Resources:
             count = "1 restart" if len(recent) == 1 else f"{len(recent)} restarts"
             return f"{record.last} at {time.strftime('%H:%M', time.gmtime(recent[-1]))} UTC ({count} {WITHIN_AN_HOUR})"
         EOF
-  NodeScript7S:
-    Type: AWS::CloudFormation::WaitConditionHandle
-    Metadata:
-      Node: |
         cat >starburst_node/watch/run.py <<'EOF'
 
 

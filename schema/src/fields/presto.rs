@@ -321,7 +321,10 @@ pub const GUARD_RISKS: [(&str, &str); 18] = [
         "caches confuse different files with equal paths or times, so a query can read or delete the wrong ones",
     ),
     ("optimizer-rules", "IN and CASE can match NULL, and FULL JOIN can lose a row"),
-    ("hive-columns", "after DROP COLUMN or RENAME COLUMN, a Hive table can show NULL or another column's values"),
+    (
+        "hive-columns",
+        "a Hive table can show another column's values after DROP COLUMN or RENAME COLUMN, and change values that its format cannot store",
+    ),
     ("table-folders", "two tables can share a folder, so that dropping one deletes the other's files"),
     ("repeated-commits", "with task retries, a write to an Iceberg table can add its rows twice"),
     ("deletion-vectors", "a Delta Lake table with deletion vectors can lose rows, keep deleted ones or double them"),

@@ -17,6 +17,7 @@ final class HiveValues extends Guard {
     static final boolean IS_PRESTODB = Guards.SPI.contains("facebook");
     private static final String TYPES = IS_PRESTODB ? "com.facebook.presto.common" : Guards.SPI;
     private static final Set<String> NULL_PARTITIONS = Set.of("", "\\N", "__HIVE_DEFAULT_PARTITION__");
+    private static final String GREGORIAN_CALENDAR = "1582-10-15";
 
     private interface PageCheck {
         void check(Object page) throws Throwable;
@@ -89,6 +90,13 @@ final class HiveValues extends Guard {
     }
 
     private static HiveFormat.Rule partitionRule(Object type) {
+        if (IS_PRESTODB && Set.of("date", "timestamp").contains(type.toString())) {
+            return value -> {
+                if (value != null && value.toString().compareTo(GREGORIAN_CALENDAR) < 0) {
+                    throw new HiveFormat.Changed("a partition value before " + GREGORIAN_CALENDAR + " would move by some days. Use an Iceberg table");
+                }
+            };
+        }
         return !type.toString().contains("char") ? null : value -> {
             if (value != null && NULL_PARTITIONS.contains(value)) {
                 throw new HiveFormat.Changed("the partition value '" + value + "' would be read as NULL. Write NULL with NULLIF, or use an Iceberg table");

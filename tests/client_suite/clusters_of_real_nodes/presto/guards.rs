@@ -30,6 +30,8 @@ pub fn hive_columns_stay(cluster: &Cluster, can_write: bool) -> Result<()> {
         let empty = format!("{create} (partitioned_by = ARRAY['city']) AS SELECT 1 AS id, CAST('' AS VARCHAR) AS city");
         refuses(cluster, &empty, "would be read as NULL")?;
         refuses(cluster, &format!("{create} (format = 'TEXTFILE') AS SELECT chr(10) AS note"), "a line break")?;
+        let early = format!("{create} (partitioned_by = ARRAY['born']) AS SELECT 1 AS id, DATE '1500-01-01' AS born");
+        refuses(cluster, &early, "would move by some days")?;
     }
     Ok(())
 }
