@@ -2,7 +2,9 @@
 
 use starburst_core::cluster::{self, Inputs, StackNaming};
 use starburst_core::failure::{Message, Severity, Violation};
+use starburst_core::path::Path;
 use starburst_core::value::{FileSource, FileValue, Value};
+use starburst_schema::fields::access::GROUPS;
 use starburst_schema::fields::s3::{ACCESS_KEY, SECRET_KEY};
 
 use super::identity;
@@ -13,6 +15,8 @@ use super::wire::{ClientCapabilities, Diagnostic, diagnostic, validate_resource_
 
 /// The oldest clients that keep write-only values out of their state.
 const WRITE_ONLY_CLIENTS: &str = "Terraform 1.11 and OpenTofu 1.11";
+/// Up to this number of members, a group costs a plan a second or two.
+const LARGE_GROUP: usize = 5_000;
 
 /// Result of validating the inputs.
 pub struct Checked {
@@ -71,6 +75,7 @@ pub async fn validate(provider: &Provider, request: wire::Request) -> Vec<Diagno
     let mut found = forms(&config, request.client_capabilities.as_ref());
     let mut inputs = tree::inputs(&config, &CLUSTER);
     found.extend(provider.run().dropped().take_of_cluster(inputs.stack_name().as_deref()));
+    found.extend(large_groups(&inputs));
     let written = inputs.clone();
     let unreadable =
         cluster::inputs::local_files::digest_local_paths(provider.environment().files(), None, &mut inputs).await;
@@ -85,6 +90,22 @@ pub async fn validate(provider: &Provider, request: wire::Request) -> Vec<Diagno
     }
     diagnostics::name_stack(&mut found, &inputs, None);
     found
+}
+
+/// Every plan compares each member of a list with all others, even if the list is unchanged, and takes nine bytes for
+/// each pair. Source: `LongestCommonSubsequence` in the clients' package `objchange`.
+fn large_groups(inputs: &Inputs) -> impl Iterator<Item = Diagnostic> {
+    let groups = inputs.written(&GROUPS).as_map().into_iter().flatten();
+    groups.filter_map(|(name, members)| {
+        let count = members.as_list().map(|members| members.len()).filter(|count| *count > LARGE_GROUP)?;
+        let detail = format!(
+            "Terraform and OpenTofu need about {} MB for each plan with these {count} members, and that grows with the \
+             square of their number. List them in presto.access_control.groups_file instead.",
+            9 * count * count / 1_000_000
+        );
+        let warning = diagnostics::warning("A large group makes every plan slow", detail);
+        Some(diagnostics::at(warning, &Path::from(&GROUPS).key(name), &CLUSTER))
+    })
 }
 
 /// Refuses an empty write-only secret that would be sent: for a new cluster, or with a new version. `stored` is the

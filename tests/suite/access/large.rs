@@ -6,6 +6,7 @@ use std::time::Instant;
 use anyhow::{Result, ensure};
 use fake_aws::{self as fake, seed};
 use serde_json::{Value as Json, json};
+use starburst_tests::support::deployment::{Program, on_both};
 use starburst_tests::support::model_world::nodes;
 use starburst_tests::support::pulumi::{REGION, STACK};
 use starburst_tests::support::terraform::core::Action;
@@ -194,6 +195,21 @@ async fn lists_grow_past_their_parameters_and_roll_back_in_both_directions() -> 
     }
     assert_eq!(nodes(&both.pulumi.simulator), before);
     Ok(())
+}
+
+#[test]
+fn only_terraform_is_warned_of_a_group_that_slows_its_plans() -> Result<()> {
+    on_both(|client| {
+        for count in [5_000, 5_001] {
+            let program = Program { inputs: secured(), ..Program::default() }
+                .with("stack.assetBucket", UPLOADS)
+                .with("presto.accessControl.groups.analysts", list(count, |n| format!("user{n}")));
+            let preview = client.preview(&program)?.success()?;
+            let is_warned = preview.text.contains("about 225 MB for each plan");
+            assert_eq!(is_warned, count > 5_000 && !client.tool().is_pulumi(), "{}", preview.text);
+        }
+        Ok(())
+    })
 }
 
 #[tokio::test]
