@@ -91,6 +91,14 @@ impl Path {
         Self(steps)
     }
 
+    /// Calls `visit` with this path one step longer. It copies no step, which counts in lists with thousands of values.
+    pub fn descend<T>(&mut self, step: Step, visit: impl FnOnce(&mut Self) -> T) -> T {
+        self.0.push(step);
+        let result = visit(self);
+        self.0.pop();
+        result
+    }
+
     /// Returns the steps from the root.
     #[must_use]
     pub fn steps(&self) -> &[Step] {

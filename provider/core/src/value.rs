@@ -191,18 +191,18 @@ impl Value {
     /// Returns the value at a path, through secret wrappers: `Null` if absent, `Unknown` below an unknown value.
     #[must_use]
     pub fn at(&self, path: &Path) -> &Self {
-        const NULL: &Value = &Value::Null;
-        const UNKNOWN: &Value = &Value::Unknown;
-        let mut value = self;
-        for step in path.steps() {
-            value = match (value.peeled(), step) {
-                (Self::Map(map), Step::Key(key)) => map.get(key).unwrap_or(NULL),
-                (Self::List(items), Step::Index(at)) => items.get(*at).unwrap_or(NULL),
-                (Self::Unknown, _) => return UNKNOWN,
-                _ => return NULL,
-            };
+        path.steps().iter().fold(self, Self::child)
+    }
+
+    /// Like [`Self::at`], for one step.
+    #[must_use]
+    pub fn child(&self, step: &Step) -> &Self {
+        match (self.peeled(), step) {
+            (Self::Map(map), Step::Key(key)) => map.get(key).unwrap_or(&Self::Null),
+            (Self::List(items), Step::Index(at)) => items.get(*at).unwrap_or(&Self::Null),
+            (Self::Unknown, _) => &Self::Unknown,
+            _ => &Self::Null,
         }
-        value
     }
 
     /// Sets the value at a path of keys, creating objects as needed. `Null` removes the key and any emptied parents.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use prost_types::value::Kind;
 use prost_types::{Struct, Value as Wire};
-use starburst_core::path::{Casing, Path};
+use starburst_core::path::{Casing, Path, Step};
 use starburst_core::value::{FileSource, FileValue, Value};
 use tonic::Status;
 
@@ -62,16 +62,17 @@ type Decoded<T> = Result<T, Malformed>;
 /// Fails if a special object has an unknown signature or the wrong shape, or if the nesting is too deep.
 pub fn decode(object: Option<&Struct>) -> Decoded<Value> {
     match object {
-        Some(object) => Ok(Value::Map(fields(object, &Path::root(), 0)?)),
+        Some(object) => Ok(Value::Map(fields(object, &mut Path::root(), 0)?)),
         None => Ok(Value::Map(BTreeMap::new())),
     }
 }
 
-fn fields(object: &Struct, path: &Path, depth: usize) -> Decoded<BTreeMap<String, Value>> {
-    object.fields.iter().map(|(key, wire)| Ok((key.clone(), value(wire, &path.key(key), depth + 1)?))).collect()
+fn fields(object: &Struct, path: &mut Path, depth: usize) -> Decoded<BTreeMap<String, Value>> {
+    let mut field = |key: &String, wire| path.descend(Step::Key(key.clone()), |path| value(wire, path, depth + 1));
+    object.fields.iter().map(|(key, wire)| Ok((key.clone(), field(key, wire)?))).collect()
 }
 
-fn value(wire: &Wire, path: &Path, depth: usize) -> Decoded<Value> {
+fn value(wire: &Wire, path: &mut Path, depth: usize) -> Decoded<Value> {
     if depth > MAX_DEPTH {
         return Err(malformed(path, format!("is nested deeper than {MAX_DEPTH} levels")));
     }
@@ -82,8 +83,8 @@ fn value(wire: &Wire, path: &Path, depth: usize) -> Decoded<Value> {
         Some(Kind::StringValue(text)) if UNKNOWNS.contains(&text.as_str()) => Ok(Value::Unknown),
         Some(Kind::StringValue(text)) => Ok(Value::Text(text.clone())),
         Some(Kind::ListValue(list)) => {
-            let items = list.values.iter().enumerate();
-            Ok(Value::List(items.map(|(at, item)| value(item, &path.index(at), depth + 1)).collect::<Decoded<_>>()?))
+            let item = |(at, wire)| path.descend(Step::Index(at), |path| value(wire, path, depth + 1));
+            Ok(Value::List(list.values.iter().enumerate().map(item).collect::<Decoded<_>>()?))
         }
         Some(Kind::StructValue(object)) => match object.fields.get(SIGNATURE) {
             Some(signature) => special(object, signature, path, depth),
@@ -92,7 +93,7 @@ fn value(wire: &Wire, path: &Path, depth: usize) -> Decoded<Value> {
     }
 }
 
-fn special(object: &Struct, signature: &Wire, path: &Path, depth: usize) -> Decoded<Value> {
+fn special(object: &Struct, signature: &Wire, path: &mut Path, depth: usize) -> Decoded<Value> {
     let signature = text_of(Some(signature)).ok_or_else(|| malformed(path, "has a signature that is not a string"))?;
     match signature {
         SECRET => match object.fields.get("value") {
@@ -106,7 +107,7 @@ fn special(object: &Struct, signature: &Wire, path: &Path, depth: usize) -> Deco
     }
 }
 
-fn output(object: &Struct, path: &Path, depth: usize) -> Decoded<Value> {
+fn output(object: &Struct, path: &mut Path, depth: usize) -> Decoded<Value> {
     let inner = match object.fields.get("value") {
         Some(inner) => value(inner, path, depth + 1)?,
         None => Value::Unknown,
@@ -152,8 +153,8 @@ const EMPTY: &str = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b785
 
 fn members(assets: &Struct, path: &Path, depth: usize) -> Decoded<BTreeMap<String, FileValue>> {
     let each = assets.fields.iter().map(|(name, wire)| {
-        let place = path.key(name);
-        match value(wire, &place, depth + 2)?.peeled() {
+        let mut place = path.key(name);
+        match value(wire, &mut place, depth + 2)?.peeled() {
             Value::File(file) => Ok((name.clone(), file.clone())),
             _ => Err(malformed(&place, "is in an archive, and is neither an asset nor an archive")),
         }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use rmpv::Value as Wire;
-use starburst_core::path::{Casing, Path};
+use starburst_core::path::{Casing, Path, Step};
 use starburst_core::value::Value;
 use starburst_schema::terraform::{Attribute, Shape};
 
@@ -67,14 +67,14 @@ pub fn decode_stored(raw: Option<&RawState>, attributes: &[Attribute]) -> Decode
 /// # Errors
 /// See [`decode`].
 pub fn decode_one(wire: Option<&DynamicValue>, shape: &Shape) -> Decoded<Value> {
-    value(&parse(wire)?, shape, &Path::root(), Names::Exact, 0)
+    value(&parse(wire)?, shape, &mut Path::root(), Names::Exact, 0)
 }
 
 fn object(wire: &Wire, attributes: &[Attribute], names: Names) -> Decoded<Option<Value>> {
     match wire {
         Wire::Nil => Ok(None),
         Wire::Ext(..) => Err(whole("is unknown as a whole")),
-        wire => Ok(Some(Value::Map(fields(wire, attributes, &Path::root(), names, 0)?))),
+        wire => Ok(Some(Value::Map(fields(wire, attributes, &mut Path::root(), names, 0)?))),
     }
 }
 
@@ -110,7 +110,7 @@ fn json_to_wire(json: &serde_json::Value) -> Wire {
 fn fields(
     wire: &Wire,
     attributes: &[Attribute],
-    path: &Path,
+    path: &mut Path,
     names: Names,
     depth: usize,
 ) -> Decoded<BTreeMap<String, Value>> {
@@ -121,8 +121,8 @@ fn fields(
         let name = name.as_str().ok_or_else(|| malformed(path, "has a name that is not a string"))?;
         match attributes.iter().find(|attribute| attribute.name == name) {
             Some(attribute) => {
-                let place = path.key(&attribute.key);
-                all.insert(attribute.key.clone(), value(wire, &attribute.shape, &place, names, depth + 1)?);
+                let decode = |path: &mut Path| value(wire, &attribute.shape, path, names, depth + 1);
+                all.insert(attribute.key.clone(), path.descend(Step::Key(attribute.key.clone()), decode)?);
             }
             None if names == Names::Lenient => {}
             None => return Err(malformed(path, &format!("has no attribute {name}"))),
@@ -131,20 +131,18 @@ fn fields(
     Ok(all)
 }
 
-fn value(wire: &Wire, shape: &Shape, path: &Path, names: Names, depth: usize) -> Decoded<Value> {
+fn value(wire: &Wire, shape: &Shape, path: &mut Path, names: Names, depth: usize) -> Decoded<Value> {
     if depth > MAX_DEPTH {
         return Err(malformed(path, &format!("is nested deeper than {MAX_DEPTH} levels")));
     }
-    let each = |items: &[Wire], shape: &Shape| -> Decoded<Value> {
-        let items = items.iter().enumerate();
-        Ok(Value::List(
-            items.map(|(at, item)| value(item, shape, &path.index(at), names, depth + 1)).collect::<Decoded<_>>()?,
-        ))
+    let each = |items: &[Wire], shape: &Shape, path: &mut Path| -> Decoded<Value> {
+        let item = |(at, wire)| path.descend(Step::Index(at), |path| value(wire, shape, path, names, depth + 1));
+        Ok(Value::List(items.iter().enumerate().map(item).collect::<Decoded<_>>()?))
     };
-    let by_key = |pairs: &[(Wire, Wire)], shape: &Shape| -> Decoded<Value> {
+    let by_key = |pairs: &[(Wire, Wire)], shape: &Shape, path: &Path| -> Decoded<Value> {
         let pairs = pairs.iter().map(|(key, wire)| {
             let key = key.as_str().ok_or_else(|| malformed(path, "has a key that is not a string"))?;
-            Ok((key.to_owned(), value(wire, shape, &path.key(key), names, depth + 1)?))
+            Ok((key.to_owned(), value(wire, shape, &mut path.key(key), names, depth + 1)?))
         });
         Ok(Value::Map(pairs.collect::<Decoded<_>>()?))
     };
@@ -157,11 +155,11 @@ fn value(wire: &Wire, shape: &Shape, path: &Path, names: Names, depth: usize) ->
         (Wire::String(text), Shape::Text) => {
             text.as_str().map(Value::text).ok_or_else(|| malformed(path, "is not valid UTF-8"))
         }
-        (Wire::Array(items), Shape::List | Shape::Set) => each(items, &Shape::Text),
-        (Wire::Array(items), Shape::Objects(attributes)) => each(items, &Shape::Object(attributes.clone())),
-        (Wire::Map(pairs), Shape::Map) => by_key(pairs, &Shape::Text),
-        (Wire::Map(pairs), Shape::Sets) => by_key(pairs, &Shape::List),
-        (Wire::Map(pairs), Shape::Named(attributes)) => by_key(pairs, &Shape::Object(attributes.clone())),
+        (Wire::Array(items), Shape::List | Shape::Set) => each(items, &Shape::Text, path),
+        (Wire::Array(items), Shape::Objects(attributes)) => each(items, &Shape::Object(attributes.clone()), path),
+        (Wire::Map(pairs), Shape::Map) => by_key(pairs, &Shape::Text, path),
+        (Wire::Map(pairs), Shape::Sets) => by_key(pairs, &Shape::List, path),
+        (Wire::Map(pairs), Shape::Named(attributes)) => by_key(pairs, &Shape::Object(attributes.clone()), path),
         (Wire::Map(_), Shape::Object(attributes)) => Ok(Value::Map(fields(wire, attributes, path, names, depth)?)),
         _ => Err(malformed(path, "does not match the type of its attribute")),
     }

@@ -26,22 +26,24 @@ pub struct Leaf {
 /// Returns whether the value at a path, or any of its ancestors, is marked as secret.
 #[must_use]
 pub fn is_marked(inputs: &Value, path: &Path) -> bool {
-    let mut ancestor = Path::root();
+    let mut value = inputs;
     inputs.is_secret()
         || path.steps().iter().any(|step| {
-            ancestor = match step {
-                Step::Key(key) => ancestor.key(key),
-                Step::Index(at) => ancestor.index(*at),
-            };
-            inputs.at(&ancestor).is_secret()
+            value = value.child(step);
+            value.is_secret()
         })
 }
 
 /// Visits each scalar under a path, as a string.
 pub fn walk(value: &Value, path: &Path, visit: &mut dyn FnMut(&Path, String)) {
+    walk_from(value, &mut path.clone(), visit);
+}
+
+fn walk_from(value: &Value, path: &mut Path, visit: &mut dyn FnMut(&Path, String)) {
+    let mut below = |step, value| path.descend(step, |path| walk_from(value, path, visit));
     match value.peeled() {
-        Value::Map(map) => map.iter().for_each(|(key, value)| walk(value, &path.key(key), visit)),
-        Value::List(items) => items.iter().enumerate().for_each(|(at, item)| walk(item, &path.index(at), visit)),
+        Value::Map(map) => map.iter().for_each(|(key, value)| below(Step::Key(key.clone()), value)),
+        Value::List(items) => items.iter().enumerate().for_each(|(at, item)| below(Step::Index(at), item)),
         Value::Number(number) => visit(path, number.to_string()),
         single => scalar(single).into_iter().for_each(|text| visit(path, text)),
     }

@@ -58,6 +58,10 @@ impl Password {
 /// Returns whether a string contains a password, as in `://user:password@` or `password=`. Variables do not count.
 #[must_use]
 pub fn has_password(text: &str) -> bool {
+    // Most texts are names, of which there can be tens of thousands.
+    if !text.contains([':', '=']) {
+        return false;
+    }
     let text = text.to_lowercase();
     let is_literal = |rest: &str| !rest.is_empty() && !rest.starts_with("${") && !rest.starts_with([';', '&']);
     let in_authority = text.split("://").skip(1).any(|rest| {

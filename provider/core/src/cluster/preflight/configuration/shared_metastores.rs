@@ -25,13 +25,6 @@ struct Parsed<'a> {
 
 type Catalog<'a> = (&'a String, &'a Storage);
 
-/// The grants whose first name is the same, and the catalogs that it covers.
-struct Group<'a> {
-    name: &'a Name,
-    catalogs: Vec<Catalog<'a>>,
-    grants: Vec<&'a Parsed<'a>>,
-}
-
 /// Refuses each grant that reaches what another one gives to someone else.
 ///
 /// # Errors
@@ -64,73 +57,49 @@ fn grants_stay_apart(
     share: &dyn Fn(&Storage, &Storage) -> bool,
     found: &mut Violations,
 ) {
-    let mut groups = BTreeMap::<&Name, Group<'_>>::new();
-    let mut of_grantee = BTreeMap::<Grantee<'_>, Vec<&Parsed<'_>>>::new();
+    let mut covered = BTreeMap::<&Name, Vec<Catalog<'_>>>::new();
+    let mut by_schema = BTreeMap::<Option<&str>, BTreeMap<&Name, Vec<&Parsed<'_>>>>::new();
+    let mut by_grantee = BTreeMap::<Grantee<'_>, Vec<&Parsed<'_>>>::new();
     for one in all {
         let name = &one.names[0];
-        let catalogs = || catalogs.iter().filter(|(catalog, _)| name.covers(catalog)).collect();
-        groups.entry(name).or_insert_with(|| Group { name, catalogs: catalogs(), grants: Vec::new() }).grants.push(one);
-        of_grantee.entry(one.grantee).or_default().push(one);
-    }
-    for group in groups.values() {
-        let mut neighbours = Neighbours::default();
-        groups.values().for_each(|other| neighbours.add(group, other, share));
-        for one in &group.grants {
-            let held = [one.grantee, Grantee::User(ANY_USER)].map(|grantee| of_grantee.get(&grantee));
-            let is_granted = |catalog: &str, wanted: &Parsed<'_>| {
-                let mut own = held.iter().flatten().copied().flatten();
-                own.any(|own| {
-                    own.names[0].covers(catalog) && own.strength >= one.strength && includes(own, one, wanted)
-                })
-            };
-            let reached = neighbours.overlapping(one).filter(|(theirs, _)| theirs.grantee != one.grantee).find_map(
-                |(theirs, pairs)| {
-                    let mut open =
-                        pairs.iter().filter(|(own, other)| have_same_tables(own.1, other.1) || schema(one).is_none());
-                    Some((theirs, open.find(|(_, other)| !is_granted(other.0, theirs))?))
-                },
-            );
-            if let Some((theirs, (own, other))) = reached {
-                refuse(one, theirs, *own, *other, found);
-            }
+        let own = covered.entry(name).or_insert_with(|| catalogs.iter().filter(|(one, _)| name.covers(one)).collect());
+        if own.is_empty() {
+            continue;
         }
+        by_schema.entry(schema(one)).or_default().entry(name).or_default().push(one);
+        by_grantee.entry(one.grantee).or_default().push(one);
     }
-}
-
-/// The grants on other catalogs that share a metastore with those of one group.
-#[derive(Default)]
-struct Neighbours<'a> {
-    /// For each such group: a catalog of the first group, and one of this group on the same metastore.
-    pairs: Vec<Vec<(Catalog<'a>, Catalog<'a>)>>,
-    /// The grants with their index in `pairs`, by their schema unless that has a wildcard.
-    by_schema: BTreeMap<Option<&'a str>, Vec<(&'a Parsed<'a>, usize)>>,
-}
-
-impl<'a> Neighbours<'a> {
-    fn add(&mut self, group: &Group<'a>, other: &Group<'a>, share: &dyn Fn(&Storage, &Storage) -> bool) {
-        let own = group.catalogs.iter().filter(|(name, _)| !other.name.covers(name));
-        let theirs = || other.catalogs.iter().filter(|(name, _)| !group.name.covers(name));
-        let pairs = own.flat_map(|own| theirs().filter(|theirs| share(own.1, theirs.1)).map(|theirs| (*own, *theirs)));
-        let pairs = Vec::from_iter(pairs);
-        if !pairs.is_empty() {
-            for one in &other.grants {
-                self.by_schema.entry(schema(one)).or_default().push((one, self.pairs.len()));
-            }
-            self.pairs.push(pairs);
-        }
-    }
-
-    fn overlapping(
-        &'a self,
-        one: &'a Parsed<'a>,
-    ) -> impl Iterator<Item = (&'a Parsed<'a>, &'a [(Catalog<'a>, Catalog<'a>)])> {
-        let lists: Vec<_> = match schema(one) {
-            Some(name) => [Some(name), None].iter().filter_map(|key| self.by_schema.get(key)).collect(),
-            None => self.by_schema.values().collect(),
+    let only =
+        |name: &Name, not: &Name| Vec::from_iter(covered[name].iter().filter(|(one, _)| !not.covers(one)).copied());
+    // The catalogs that only the first name covers, each with those on its metastore that only the second covers.
+    let siblings = |name: &Name, other: &Name| {
+        let theirs = only(other, name);
+        let pairs = only(name, other).into_iter().flat_map(|own| theirs.iter().map(move |other| (own, *other)));
+        Vec::from_iter(pairs.filter(|(own, other)| share(own.1, other.1)))
+    };
+    for one in all.iter().filter(|one| !covered[&one.names[0]].is_empty()) {
+        let held = [one.grantee, Grantee::User(ANY_USER)].map(|grantee| by_grantee.get(&grantee));
+        let is_granted = |catalog: &str, wanted: &Parsed<'_>| {
+            let mut own = held.iter().flatten().copied().flatten();
+            own.any(|own| own.names[0].covers(catalog) && own.strength >= one.strength && includes(own, one, wanted))
         };
-        let overlapping =
-            lists.into_iter().flatten().filter(|(theirs, _)| overlap(&one.names[1..], &theirs.names[1..]));
-        overlapping.map(|(theirs, at)| (*theirs, self.pairs[*at].as_slice()))
+        let schemas: Vec<_> = match schema(one) {
+            Some(name) => [Some(name), None].iter().filter_map(|key| by_schema.get(key)).collect(),
+            None => by_schema.values().collect(),
+        };
+        let mut elsewhere = schemas.into_iter().flatten().filter(|(name, _)| **name != &one.names[0]);
+        let reached = elsewhere.find_map(|(name, grants)| {
+            let is_near =
+                |theirs: &&&Parsed<'_>| theirs.grantee != one.grantee && overlap(&one.names[1..], &theirs.names[1..]);
+            let mut near = grants.iter().filter(is_near).peekable();
+            near.peek()?;
+            let mut pairs = siblings(&one.names[0], name);
+            pairs.retain(|(own, other)| have_same_tables(own.1, other.1) || schema(one).is_none());
+            near.find_map(|theirs| Some((*theirs, *pairs.iter().find(|(_, other)| !is_granted(other.0, theirs))?)))
+        });
+        if let Some((theirs, (own, other))) = reached {
+            refuse(one, theirs, own, other, found);
+        }
     }
 }
 
