@@ -1,5 +1,5 @@
 //! `cargo bench-all`: prints the plugin's speed and size next to their targets. Times are medians and are never
-//! asserted. Ratios compare measurements from the same run.
+//! asserted. Ratios compare measurements from the same run. `cargo bench-all limits` times the largest programs instead.
 //!
 //! The benchmark is built without optimization so that it shares build artifacts with the tests. The measured plugin is
 //! a release build, and call times include the client's overhead.
@@ -15,6 +15,8 @@ use real_clients::{Options, Program, PulumiProject, place};
 use starburst_provider::pulumi::wire;
 use tonic::codegen::http::uri::PathAndQuery;
 
+#[path = "parts/limits.rs"]
+mod limits;
 #[path = "parts/many.rs"]
 mod many;
 #[path = "parts/terraform.rs"]
@@ -35,16 +37,20 @@ fn main() -> Result<()> {
     }
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     let plugin = build()?;
-    println!("\nPlugin built with the dist profile; medians (lowest to highest); the machine is shared and noisy.\n");
+    println!("\n{}; medians (lowest to highest); the machine is shared and noisy.\n", plugin.display());
     let mut table = Table::default();
     let size = std::fs::metadata(&plugin)?.len();
     table.row("binary, stripped", &format!("{:.1} MB", size as f64 / 1e6), "≤ 25 MB");
-    process(&plugin, &mut table)?;
-    large_template(&plugin, &mut table)?;
-    runtime.block_on(calls(&plugin, &mut table))?;
-    previews(&plugin, &runtime, &mut table)?;
-    many::measure(&plugin, &runtime, &mut table)?;
-    terraform::measure(&plugin, &runtime, &mut table)?;
+    if std::env::args().any(|argument| argument == "limits") {
+        limits::measure(&plugin, &runtime, &mut table)?;
+    } else {
+        process(&plugin, &mut table)?;
+        large_template(&plugin, &mut table)?;
+        runtime.block_on(calls(&plugin, &mut table))?;
+        previews(&plugin, &runtime, &mut table)?;
+        many::measure(&plugin, &runtime, &mut table)?;
+        terraform::measure(&plugin, &runtime, &mut table)?;
+    }
     table.print();
     Ok(())
 }
