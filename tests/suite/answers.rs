@@ -29,7 +29,7 @@ fn a_newly_disabled_guard_gets_one_warning() -> Result<()> {
         client.apply(&one)?.success()?;
         client.preview(&one.with("ec2.workerCount", 3))?.success()?.lacks("SB1228")?;
         let two = one.with(GUARDS, json!(["cache-keys", "hive-columns"]));
-        client.preview(&two)?.shows("without `hive-columns`, after DROP")?.lacks("caches confuse").map(drop)
+        client.preview(&two)?.shows("without `hive-columns`, a Hive table can show")?.lacks("caches confuse").map(drop)
     })
 }
 

@@ -15,7 +15,7 @@ use super::wire::{ClientCapabilities, Diagnostic, diagnostic, validate_resource_
 
 /// The oldest clients that keep write-only values out of their state.
 const WRITE_ONLY_CLIENTS: &str = "Terraform 1.11 and OpenTofu 1.11";
-/// Up to this number of members, a group costs a plan a second or two.
+/// The most members that a group can have without a warning.
 const LARGE_GROUP: usize = 5_000;
 
 /// Result of validating the inputs.

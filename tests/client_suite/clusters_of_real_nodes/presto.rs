@@ -96,6 +96,9 @@ fn life(cluster: &Cluster, engine: Presto, own_steps: impl FnOnce()) -> Result<(
     step("long-listing", || reads::finds_all_files(cluster));
     step("new-file", || table::new_file_is_read(cluster));
     step("hive-columns", || guards::hive_columns_stay(cluster, can_write));
+    if can_write && engine != Presto::Sql {
+        step("early-partitions", || guards::early_partitions_are_refused(cluster));
+    }
     step("failed-listing", || table::denied_listing_fails(cluster, "AccessDenied"));
     if engine != Presto::Sql {
         step("transactional", || reads::transactional_tables_fail(cluster));

@@ -30,9 +30,16 @@ pub fn hive_columns_stay(cluster: &Cluster, can_write: bool) -> Result<()> {
         let empty = format!("{create} (partitioned_by = ARRAY['city']) AS SELECT 1 AS id, CAST('' AS VARCHAR) AS city");
         refuses(cluster, &empty, "would be read as NULL")?;
         refuses(cluster, &format!("{create} (format = 'TEXTFILE') AS SELECT chr(10) AS note"), "a line break")?;
-        let early = format!("{create} (partitioned_by = ARRAY['born']) AS SELECT 1 AS id, DATE '1500-01-01' AS born");
-        refuses(cluster, &early, "would move by some days")?;
     }
+    Ok(())
+}
+
+pub fn early_partitions_are_refused(cluster: &Cluster) -> Result<()> {
+    let create = "CREATE TABLE hive.sales.early WITH (partitioned_by = ARRAY['born']) AS SELECT 1 AS id, DATE";
+    refuses(cluster, &format!("{create} '1582-10-04' AS born"), "would move by some days")?;
+    cluster.query(&format!("{create} '1582-10-15' AS born"))?;
+    let rows = cluster.query("SELECT born FROM hive.sales.early")?;
+    ensure!(rows == [json!(["1582-10-15"])], "{rows:?}");
     Ok(())
 }
 
