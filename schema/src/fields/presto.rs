@@ -323,7 +323,8 @@ pub const GUARD_RISKS: [(&str, &str); 18] = [
     ("optimizer-rules", "IN and CASE can match NULL, and FULL JOIN can lose a row"),
     (
         "hive-columns",
-        "a Hive table can show another column's values after DROP COLUMN or RENAME COLUMN, and change values that its format cannot store",
+        "a Hive table can show NULL or another column's values after DROP COLUMN or RENAME COLUMN, and change values \
+         that its format cannot store",
     ),
     ("table-folders", "two tables can share a folder, so that dropping one deletes the other's files"),
     ("repeated-commits", "with task retries, a write to an Iceberg table can add its rows twice"),

@@ -104,6 +104,7 @@ fn a_metastore_is_recognized_however_it_is_named() -> Result<()> {
             ("lake", in_glue("iam-role", &role(ACCOUNT)), true),
             ("lake", in_glue("iam-role", &role("210987654321")), false),
             ("lake", rest(ACCOUNT), true),
+            ("lake", rest(":"), true),
             ("lake", rest("210987654321"), false),
             ("near", json!({ "properties": { "hive.metastore.uri": listed } }), true),
             ("near", json!({ "metastore": "thrift://meta.corp.example:9084" }), false),

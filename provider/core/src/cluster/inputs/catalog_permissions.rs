@@ -10,12 +10,13 @@ use super::connectors::connectors;
 use super::effective::Inputs;
 use crate::path::Path;
 
+pub(super) const GLUE_ROLE: &str = "hive.metastore.glue.iam-role";
+pub(super) const GLUE_REGION: &str = "hive.metastore.glue.region";
+pub(super) const GLUE_KEY: &str = "hive.metastore.glue.aws-access-key";
 /// Properties that name a role for Trino to assume. Source: Trino, "Metastores" and "S3 file system support".
-pub const ROLES: [&str; 2] = ["hive.metastore.glue.iam-role", "s3.iam-role"];
-const GLUE_REGION: &str = "hive.metastore.glue.region";
+pub const ROLES: [&str; 2] = [GLUE_ROLE, "s3.iam-role"];
 /// Access key properties, by the property prefix they apply to. A catalog that sets one does not use the node's role.
-const KEYS: [(&str, &str); 2] =
-    [("hive.metastore.glue.", "hive.metastore.glue.aws-access-key"), ("s3.", "s3.aws-access-key")];
+const KEYS: [(&str, &str); 2] = [("hive.metastore.glue.", GLUE_KEY), ("s3.", "s3.aws-access-key")];
 
 /// A resource that a catalog property needs access to.
 #[derive(Debug, Clone, PartialEq, Eq)]

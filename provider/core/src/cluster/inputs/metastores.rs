@@ -8,16 +8,14 @@ use starburst_schema::fields::catalogs::CATALOGS;
 use starburst_schema::fields::hive_metastore;
 use starburst_schema::format::host_and_port;
 
+use super::catalog_permissions::{GLUE_KEY, GLUE_REGION, GLUE_ROLE};
 use super::catalogs::{self, Line};
 use super::connectors::connectors;
 use super::effective::Inputs;
 use crate::path::Path;
 
 const THRIFT_PORT: i64 = 9083;
-const GLUE_REGION: &str = "hive.metastore.glue.region";
 const GLUE_ID: &str = "hive.metastore.glue.catalogid";
-const GLUE_ROLE: &str = "hive.metastore.glue.iam-role";
-const GLUE_KEY: &str = "hive.metastore.glue.aws-access-key";
 const REST_URI: &str = "iceberg.rest-catalog.uri";
 const REST_WAREHOUSE: &str = "iceberg.rest-catalog.warehouse";
 /// Properties with the addresses of a metastore other than AWS Glue.
@@ -60,8 +58,8 @@ pub enum Account {
     Own,
     /// The one that a property names.
     Named(String),
-    /// That of an access key, which can be any.
-    OfKey,
+    /// That of the catalog's own credentials, which can be any.
+    Any,
 }
 
 impl Metastore {
@@ -87,7 +85,7 @@ impl Account {
         match self {
             Self::Own => Some(of_cluster),
             Self::Named(id) => Some(id),
-            Self::OfKey => None,
+            Self::Any => None,
         }
     }
 }
@@ -145,13 +143,15 @@ fn named_in(lines: &[Line]) -> Option<Metastore> {
     if selects_glue(lines) {
         let of_role = last(GLUE_ROLE).and_then(|arn| Some(arn.split(':').nth(4)?.to_owned()));
         let otherwise =
-            if lines.iter().any(|line| line.name() == Some(GLUE_KEY)) { Account::OfKey } else { Account::Own };
+            if lines.iter().any(|line| line.name() == Some(GLUE_KEY)) { Account::Any } else { Account::Own };
         return Some(Metastore::Glue(last(GLUE_REGION), last(GLUE_ID).or(of_role).map_or(otherwise, Account::Named)));
     }
     let glue_endpoint = last(REST_URI)
         .and_then(|uri| Some(uri.strip_prefix("https://glue.")?.split_once(".amazonaws.com")?.0.to_owned()));
     if glue_endpoint.is_some() {
-        return Some(Metastore::Glue(glue_endpoint, last(REST_WAREHOUSE).map_or(Account::OfKey, Account::Named)));
+        // A colon stands for the default catalog of the caller's account.
+        let named = last(REST_WAREHOUSE).filter(|warehouse| !matches!(warehouse.as_str(), "" | ":"));
+        return Some(Metastore::Glue(glue_endpoint, named.map_or(Account::Any, Account::Named)));
     }
     let list = ADDRESSES.into_iter().find_map(last)?;
     let addresses = list.split(',').map(|address| address.trim().trim_end_matches('/').to_owned());
