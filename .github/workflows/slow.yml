@@ -1,4 +1,5 @@
-# Runs the short tests on real nodes, the slow ones that are due, and a new seed of the soak test.
+# Runs all cases of the usual tests, the short tests on real nodes, the slow ones that are due, and a new seed of the
+# soak test.
 # It was never run on GitHub.
 name: slow
 
@@ -17,7 +18,7 @@ permissions:
 jobs:
   list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     outputs:
       modules: ${{ steps.due.outputs.modules }}
     steps:
@@ -34,7 +35,12 @@ jobs:
         run: |
           modules=$(.ci/slow --list | jq -Rnc '[inputs | split("::")[0]] + ["new-seed"] | unique')
           echo "modules=$modules" >>"$GITHUB_OUTPUT"
-      - run: STARBURST_PROGRAMS=2000 cargo test --locked --workspace --test suite -- create_then_refresh
+      - name: Install micromamba, which installs Terraform 1.15 for the tests
+        run: |
+          "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --no-deps \
+            --prefix "$RUNNER_TEMP/micromamba" micromamba=2.9.0
+          echo "$RUNNER_TEMP/micromamba/bin" >>"$GITHUB_PATH"
+      - run: STARBURST_CHECKS=all STARBURST_PROGRAMS=2000 cargo test --locked --workspace
       - run: sudo apt-get install -y debian-archive-keyring
       - run: sudo -E env PATH="$PATH" cargo test --locked --workspace --test client_suite -- clusters_of_real_nodes
 

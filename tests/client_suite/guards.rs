@@ -126,7 +126,7 @@ fn dependent() -> Program {
 #[test]
 fn prevent_replacement() -> Result<()> {
     let program = dependent().with(PREVENT, true);
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         cluster.refuses("SB1117", &program, &[Path::Dependency])?;
         let program = Program { dependency: None, ..program.clone() };
         cluster.program = program.clone();
@@ -140,7 +140,7 @@ fn prevent_replacement() -> Result<()> {
 #[test]
 fn tainted_cluster_is_checked_before_replacement() -> Result<()> {
     let program = Program::default();
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         let protected = program.with(PREVENT, true);
         for (wrong, error) in [
             (protected.with("stack.name", "next"), "SB1117"),
@@ -159,7 +159,7 @@ fn tainted_cluster_is_checked_before_replacement() -> Result<()> {
 
 #[test]
 fn the_input_moves_a_cluster_to_another_region() -> Result<()> {
-    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+    with_cluster(Tool::selected(), &Program::default(), |cluster| {
         let moved = Program::default().with("region", "eu-west-1");
         cluster.refuses("SB1117", &moved.with(PREVENT, true), &[Path::Update])?;
         let alarm = "arn:aws:cloudwatch:us-east-1:123456789012:alarm:slow";
@@ -185,7 +185,7 @@ fn termination_protection() -> Result<()> {
 }
 
 fn wrong_credentials(code: &str, wrong: &Program) -> Result<()> {
-    with_cluster(&Tool::ALL, &dependent(), |cluster| {
+    with_cluster(Tool::selected(), &dependent(), |cluster| {
         cluster.refuses(code, &Program { dependency: Some(SUBNET), ..wrong.clone() }, &[Path::Dependency])?;
         cluster.program.dependency = None;
         cluster.refuses(code, wrong, &[&REPLACEMENTS[..], &[Path::Update]].concat())?;
@@ -218,7 +218,7 @@ fn another_region() -> Result<()> {
 #[test]
 fn forbidden_account() -> Result<()> {
     let forbidden = Program { forbids_account: true, ..Program::default() };
-    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+    with_cluster(Tool::selected(), &Program::default(), |cluster| {
         cluster.refuses("SB2003", &forbidden, &[&REPLACEMENTS[..], &[Path::Update, Path::Destroy]].concat())?;
         cluster.client.apply(&Program::default())?.success()?;
         cluster.client.destroy(&Program::default())?.success()?;
@@ -242,7 +242,7 @@ fn create_foreign_stack(cluster: &Cluster) -> Result<()> {
 #[test]
 fn the_new_cluster_is_checked_first() -> Result<()> {
     let program = Program::default();
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         cluster.refuses("does not exist", &program.with(SUBNET, "subnet-0a0a0a0a0a0a0a0a1"), &[Path::Update])?;
         cluster.refuses("key pair `typo`", &program.with("ec2.keyName", "typo"), &REPLACEMENTS)?;
         cluster.refuses("SB1199", &program.with("ec2.kmsKeyId", "alias/typo"), &[Path::DeleteFirst])?;
@@ -256,7 +256,7 @@ fn the_new_cluster_is_checked_first() -> Result<()> {
 
 #[test]
 fn a_taken_name() -> Result<()> {
-    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+    with_cluster(Tool::selected(), &Program::default(), |cluster| {
         create_foreign_stack(cluster)?;
         cluster.refuses("SB3002", &Program::default().with("stack.name", "next"), &REPLACEMENTS)
     })
@@ -264,7 +264,7 @@ fn a_taken_name() -> Result<()> {
 
 #[test]
 fn the_old_name_and_addresses_count_as_free() -> Result<()> {
-    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+    with_cluster(Tool::selected(), &Program::default(), |cluster| {
         set_free_addresses(&cluster.client.simulator(), 0);
         for path in [Path::DeleteFirst, Path::Flag] {
             cluster.client.preview(&path.of(&Program::default()))?.success()?;
@@ -295,7 +295,7 @@ fn each_path_replaces_an_unprotected_cluster() -> Result<()> {
 fn a_replaced_bucket_keeps_the_cluster() -> Result<()> {
     let program =
         Program { dependency: Some("stack.assetBucket"), ..Program::default().with("stack.assetBucket", seed::BUCKET) };
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         let before = cluster.inventory();
         apply_as_previewed(cluster.client.as_mut(), &program.with("stack.assetBucket", seed::OTHER_BUCKET))?
             .success()?;
@@ -307,7 +307,7 @@ fn a_replaced_bucket_keeps_the_cluster() -> Result<()> {
 #[test]
 fn no_replacement_guard_blocks_a_refresh() -> Result<()> {
     let program = Program::default().with(PREVENT, true).with("stack.terminationProtection", true);
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         cluster.client.simulator().with(|state| {
             let stacks = state.places.values_mut().flat_map(|region| region.stacks.values_mut());
             for subnet in

@@ -12,7 +12,7 @@ use crate::guards::with_cluster;
 
 /// Applies one change. Its preview must have these texts, in this order.
 fn announces(before: &Program, after: &Program, texts: &[&str]) -> Result<()> {
-    with_cluster(&Tool::ALL, before, |cluster| {
+    with_cluster(Tool::selected(), before, |cluster| {
         let preview = cluster.apply(after)?.text;
         let places: Option<Vec<usize>> = texts.iter().map(|text| preview.find(text)).collect();
         ensure!(places.is_some_and(|places| places.is_sorted()), "{texts:?} in: {preview}");
@@ -33,7 +33,7 @@ fn lost_dashboards_come_before_the_cost() -> Result<()> {
 #[test]
 fn tables_in_memory_are_lost_with_their_catalog_or_nodes() -> Result<()> {
     let before = Program::default().with("catalogs", json!({ "scratch": { "memory": {} } }));
-    with_cluster(&Tool::ALL, &before, |cluster| {
+    with_cluster(Tool::selected(), &before, |cluster| {
         for (after, is_lost) in [
             (Program::default(), true),
             (before.with("ec2.workerInstanceType", "r5.4xlarge"), true),
@@ -69,7 +69,7 @@ fn an_unknown_template_may_lose_every_volume() -> Result<()> {
 #[test]
 fn an_unknown_value_turns_out_unchanged() -> Result<()> {
     let (program, _file) = with_script()?;
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         for path in ["superset.instanceType", "stack.template.current", "stack.assetBucket"] {
             cluster.apply(&unknown(path, program.clone())).context(path)?;
         }
@@ -83,7 +83,7 @@ fn a_stack_policy_may_refuse_the_update() -> Result<()> {
         json!({ "Statement": [{ "Effect": "Allow", "Action": "Update:Modify", "Principal": "*", "Resource": "*" }] });
     let program =
         Program::default().with("stack.policyBody", policy.to_string()).with("ec2.rollingUpdate.strategy", "blueGreen");
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         let nodes = cluster.inventory().nodes;
         apply_as_previewed(cluster.client.as_mut(), &program.with("ec2.keyName", seed::KEY_PAIR))?.refused("SB4001")?;
         assert_eq!(cluster.inventory().nodes, nodes);
@@ -102,7 +102,7 @@ fn an_unknown_value_has_no_change_set() -> Result<()> {
 #[test]
 fn uploads_move_with_the_bucket() -> Result<()> {
     let (program, _file) = with_script()?;
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         let moved = program.with("stack.assetBucket", seed::OTHER_BUCKET);
         cluster.apply(&moved)?.shows("the coordinator is replaced")?;
         let nodes = cluster.inventory().nodes;
@@ -115,7 +115,7 @@ fn uploads_move_with_the_bucket() -> Result<()> {
 #[test]
 fn an_image_refresh_replaces_nodes_only_for_a_newer_image() -> Result<()> {
     let program = Program::default().with("ec2.rollingUpdate.strategy", "blueGreen");
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         let nodes = cluster.inventory().nodes;
         cluster.apply(&program.with("ec2.imageRefresh", "1"))?.shows("already the newest")?;
         assert_eq!(cluster.inventory().nodes, nodes);
@@ -134,7 +134,7 @@ fn new_scaling_bounds_resize_the_workers() -> Result<()> {
     let bounded = |least: usize, most: usize| {
         Program::default().with("ec2.autoScaling", json!({ "minWorkers": least, "maxWorkers": most }))
     };
-    with_cluster(&Tool::ALL, &bounded(1, 4), |cluster| {
+    with_cluster(Tool::selected(), &bounded(1, 4), |cluster| {
         for (least, most) in [(3, 6), (1, 1)] {
             cluster.apply(&bounded(least, most))?;
             assert_eq!(cluster.inventory().nodes["Workers"].len(), least);

@@ -8,9 +8,7 @@ use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, Result};
 use real_clients::{Missing, place};
-
-/// Set this variable to `all` to run every check.
-const CHECKS: &str = "STARBURST_CHECKS";
+use starburst_tests::support::selection::{CHECKS, wants_all};
 
 /// The input digests with which a group of checks last passed. Paths are relative to the workspace.
 pub struct Record {
@@ -26,8 +24,7 @@ impl Record {
     /// # Errors
     /// Those of the check, and [`Missing`] where nothing has changed.
     pub fn check(&self, name: &str, check: impl FnOnce() -> Result<()>) -> Result<()> {
-        let wants_all = std::env::var_os(CHECKS).is_some_and(|wanted| wanted == "all");
-        if !wants_all && !self.is_due(name)? {
+        if !wants_all() && !self.is_due(name)? {
             let why = format!("nothing that it checks has changed since it passed; {CHECKS}=all runs it anyway");
             return Err(Missing::because(why).into());
         }

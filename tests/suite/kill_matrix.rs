@@ -11,6 +11,7 @@ use std::sync::atomic::Ordering;
 use anyhow::{Context as _, Result, ensure};
 use fake_aws::{Effect, RepeatedTokens};
 use futures_util::StreamExt as _;
+use starburst_tests::support::selection::selected;
 
 use points::{Act, Before, Point, Undisturbed};
 
@@ -20,12 +21,14 @@ const AN_HOUR: i64 = 3600;
 /// during the subsequent polls all leave the same state.
 const FIRST_LOOKS: usize = 2;
 
-/// Tests every kill point of an operation, and returns their number and how many were not reached.
+/// Tests the selected kill points of an operation, and returns their number and how many were not reached.
 async fn all_points(before: &Before, act: Act) -> Result<(usize, usize)> {
     let like = Arc::new(points::undisturbed(before, act).await.with_context(|| act.name())?);
     let calls = u32::try_from(like.calls.len())?;
     let all = (0..calls).flat_map(|call| [Effect::HoldBefore, Effect::HoldAfter].map(|moment| (call, moment)));
-    let runs = all.map(|(call, moment)| {
+    let chosen = Vec::from_iter(selected(all));
+    let expected = chosen.len();
+    let runs = chosen.into_iter().map(|(call, moment)| {
         let (before, like) = (before.clone(), like.clone());
         tokio::spawn(async move { one_point(&before, act, (call, moment), &like).await })
     });
@@ -35,7 +38,7 @@ async fn all_points(before: &Before, act: Act) -> Result<(usize, usize)> {
         run??;
         passed += 1;
     }
-    ensure!(passed == 2 * like.calls.len(), "{passed} points of {calls} calls");
+    ensure!(passed == expected, "{passed} points of {calls} calls");
     Ok((passed, like.not_killed.load(Ordering::Relaxed)))
 }
 

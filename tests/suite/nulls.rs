@@ -7,6 +7,7 @@ use starburst_schema::{FIELDS, Field, Kind, PROVIDER_CONFIG};
 use starburst_tests::support::deployment::Tool;
 use starburst_tests::support::deployment::outcome::{Inventory, apply_as_previewed};
 use starburst_tests::support::pulumi::Bench;
+use starburst_tests::support::selection::selected;
 use starburst_tests::support::terraform::bench::TerraformBench;
 
 use crate::parity::furnish;
@@ -94,7 +95,7 @@ fn check(tool: Tool, field: &Field, only_null: Json) -> Result<()> {
 #[test]
 fn in_every_input() -> Result<()> {
     let mut failed = Vec::new();
-    for (field, value) in FIELDS.iter().filter_map(|field| Some((field, only_null(field)?))) {
+    for (field, value) in selected(FIELDS.iter().filter_map(|field| Some((field, only_null(field)?)))) {
         for tool in Tool::BENCHES {
             failed.extend(
                 check(tool, field, value.clone()).err().map(|why| format!("{tool:?}, {}: {why:#}", field.path)),

@@ -20,6 +20,7 @@ use std::collections::BTreeMap;
 use anyhow::{Result, ensure};
 use proptest::strategy::{Strategy as _, ValueTree as _};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use starburst_tests::support::selection::selected;
 
 use client::Protocol;
 use ledger::{Command, Ledger, Rule};
@@ -65,7 +66,8 @@ async fn all_hold(protocol: Protocol) -> Result<()> {
     let all = sequences::commands();
     // Failing sequences, grouped by their worst broken rule: the count and the first example.
     let mut found: BTreeMap<Rule, (usize, Vec<Command>)> = BTreeMap::new();
-    for _ in 0..SEQUENCES {
+    let count = selected(0..SEQUENCES).count();
+    for _ in 0..count {
         let commands = all.new_tree(&mut runner).map_err(|why| anyhow::anyhow!("{why}"))?.current();
         if let Some((worst, _)) = broken(protocol, &commands).await?.into_iter().min() {
             found.entry(worst).or_insert((0, commands)).0 += 1;
@@ -73,8 +75,7 @@ async fn all_hold(protocol: Protocol) -> Result<()> {
     }
     let mut text = String::new();
     for (rule, (times, commands)) in found {
-        text +=
-            &format!("\n{rule:?} in {times} of {SEQUENCES} sequences:{}", shortened(protocol, commands, rule).await?);
+        text += &format!("\n{rule:?} in {times} of {count} sequences:{}", shortened(protocol, commands, rule).await?);
     }
     ensure!(text.is_empty(), "{protocol:?}:{text}");
     Ok(())

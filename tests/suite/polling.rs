@@ -17,6 +17,7 @@ use starburst_provider::terraform::wire;
 use starburst_provider::terraform::wire::provider_server::Provider as _;
 use starburst_tests::support::call_budget::ensure_cheap_refresh;
 use starburst_tests::support::pulumi::{Bench, created, three_workers};
+use starburst_tests::support::selection::selected;
 use starburst_tests::support::terraform::bench::TerraformBench;
 use starburst_tests::support::terraform::client::into_response;
 use starburst_tests::support::terraform::three_workers as three_workers_of_terraform;
@@ -164,7 +165,7 @@ async fn cancelled_at_every_step(before: Arc<Before>, act: Act) -> Result<Cancel
     let mut all = Cancelled { steps: 0, unmet: 0, slowest: 0 };
     let bench = before.bench().await?;
     run(&bench, before.stored.as_ref(), act).await?;
-    for call in 0..u32::try_from(bench.simulator.calls().len())? {
+    for call in selected(0..u32::try_from(bench.simulator.calls().len())?) {
         let took = cancelled_at(&before, act, call).await.with_context(|| format!("{} {call}", act.name()))?;
         let Some(took) = took else {
             all.unmet += 1;
@@ -223,7 +224,7 @@ async fn terraform_stop_does_not_wait_for_aws() -> Result<()> {
         let before = if act == Act::Create { &nothing } else { &cluster };
         let mut bench = before.bench().await?;
         over_terraform::run(&mut bench, act).await?;
-        for call in 0..u32::try_from(bench.simulator.calls().len())? {
+        for call in selected(0..u32::try_from(bench.simulator.calls().len())?) {
             let met = stopped_at(before, act, call).await.with_context(|| format!("{} {call}", act.name()))?;
             if met { steps += 1 } else { unmet += 1 }
         }

@@ -10,6 +10,7 @@ use starburst_provider::pulumi::wire::diff_response::DiffChanges;
 
 use crate::generate;
 use starburst_tests::support::pulumi::{Bench, to_json};
+use starburst_tests::support::selection::selected;
 
 /// Number of generated programs, unless `STARBURST_PROGRAMS` has another. Each is created in an empty account, refreshed
 /// and diffed.
@@ -42,7 +43,8 @@ async fn create_then_refresh_leaves_an_empty_plan_4() -> Result<()> {
 async fn share(first: usize) -> Result<()> {
     let programs = generate::inputs();
     let bench = Bench::instant().await?;
-    let count = std::env::var("STARBURST_PROGRAMS").map_or(Ok(PROGRAMS), |count| count.parse())?;
+    let usual = selected(0..PROGRAMS).count();
+    let count = std::env::var("STARBURST_PROGRAMS").map_or(Ok(usual), |count| count.parse())?;
     for number in (first..count).step_by(TESTS) {
         // Seeding by number makes the programs reproducible, and lets each test generate only its own.
         let mut seed = [7; 32];

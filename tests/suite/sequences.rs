@@ -8,6 +8,7 @@ use std::ops::Range;
 use anyhow::{Context, Result, bail, ensure};
 use starburst_tests::support::deployment::{Program, Tool};
 use starburst_tests::support::released::{self, Scenario, VERSIONS};
+use starburst_tests::support::selection::selected;
 
 use self::events::Event;
 use self::generator::Generator;
@@ -28,10 +29,11 @@ fn terraform_applies_what_it_previews() -> Result<()> {
     run_all(Tool::TerraformBench, Tool::Terraform, 20..40)
 }
 
-fn run_all(bench: Tool, client: Tool, mut seeds: Range<usize>) -> Result<()> {
+fn run_all(bench: Tool, client: Tool, seeds: Range<usize>) -> Result<()> {
+    let mut seeds = Vec::from_iter(selected(seeds));
     if let Ok(range) = std::env::var("STARBURST_SEQUENCES") {
         let (start, end) = range.split_once("..").context("STARBURST_SEQUENCES is a range, such as 0..1000")?;
-        seeds = start.parse()?..end.parse()?;
+        seeds = Vec::from_iter(start.parse()?..end.parse()?);
     }
     let tool = if std::env::var_os("STARBURST_REAL_CLIENTS").is_some() { client } else { bench };
     let mut failed = Vec::new();

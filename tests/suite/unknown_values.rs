@@ -11,6 +11,7 @@ use starburst_schema::field::ALL_NODES;
 use starburst_schema::{FIELDS, Kind};
 use starburst_tests::support::deployment::Program;
 use starburst_tests::support::pulumi::{Bench, created};
+use starburst_tests::support::selection::selected;
 
 use crate::parity::rows::{ROWS, Row};
 use crate::parity::{over, set};
@@ -74,7 +75,7 @@ async fn an_unknown_input_hides_no_effect() -> Result<()> {
         full.with("ec2.haCoordinatorCount", 3),
     ] {
         let cluster = cluster(&base).await?;
-        for row in ROWS {
+        for row in selected(ROWS) {
             let programs = programs(&base, row)?;
             for (before, after) in programs.iter().flat_map(|before| programs.iter().map(move |after| (before, after)))
             {

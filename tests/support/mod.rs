@@ -6,6 +6,7 @@ pub mod model_world;
 pub mod outside;
 pub mod pulumi;
 pub mod released;
+pub mod selection;
 pub mod terraform;
 
 use serde_json::{Value as Json, json};

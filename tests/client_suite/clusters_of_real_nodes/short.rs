@@ -30,7 +30,7 @@ fn connect_reads_the_table(base: &Path, cluster: &Cluster) -> Result<()> {
     Ok(())
 }
 
-#[test]
+#[test(slow)]
 fn a_cluster_of_real_nodes_answers_grows_and_leaves_nothing() -> Result<()> {
     super::on_real_nodes(MEMORY, |base| {
         let program = Program::custom(base)?.metastore().s3_endpoint().with_config(WORKERS, "workerCount", 2);

@@ -90,7 +90,7 @@ fn preview_counts_manually_added_workers() -> Result<()> {
 
 #[test]
 fn added_resource_requires_a_refresh() -> Result<()> {
-    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+    with_cluster(Tool::selected(), &Program::default(), |cluster| {
         let add = |outside: &Outside| outside.edit_template(with_audit_log);
         stops_until_refresh(cluster, &cluster.program.with(RETENTION, 90), add, ["delete or replace AuditLog"; 2])
     })

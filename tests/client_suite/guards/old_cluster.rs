@@ -39,7 +39,7 @@ fn an_upload_that_the_program_names_stays() -> Result<()> {
     let script = folder.path().join("boot.sh");
     std::fs::write(&script, "true\n")?;
     let local = Program::default().with("stack.assetBucket", seed::BUCKET).with(SCRIPT, json!(script));
-    with_cluster(&Tool::ALL, &local, |cluster| {
+    with_cluster(Tool::selected(), &local, |cluster| {
         import(cluster, &local.with(SCRIPT, uploaded_script(cluster)?))?;
         let replaced = Path::DeleteFirst.of(&cluster.program);
         cluster.client.apply(&replaced)?.success()?;
@@ -56,7 +56,7 @@ fn an_upload_that_the_program_names_stays() -> Result<()> {
 fn an_imported_secret_stops_a_replacement() -> Result<()> {
     let without = Program::default();
     let program = without.with("alluxio.secretProperties", json!({ "some.secret.value": "canary" }));
-    with_cluster(&Tool::ALL, &program, |cluster| {
+    with_cluster(Tool::selected(), &program, |cluster| {
         // This removes the secret on purpose.
         cluster.client.preview(&Path::DeleteFirst.of(&without))?.success()?;
         import(cluster, &without)?;
@@ -73,7 +73,7 @@ fn a_rejected_setting_stops_a_replacement_without_a_refresh() -> Result<()> {
     let folder = tempfile::tempdir()?;
     let rules = folder.path().join("rules.json");
     std::fs::write(&rules, "{}")?;
-    with_cluster(&Tool::ALL, &Program::default().with("stack.assetBucket", seed::BUCKET), |cluster| {
+    with_cluster(Tool::selected(), &Program::default().with("stack.assetBucket", seed::BUCKET), |cluster| {
         let simulator = cluster.client.simulator();
         let secret = |name: &str| {
             let created =

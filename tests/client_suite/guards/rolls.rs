@@ -18,7 +18,7 @@ fn larger(program: &Program) -> Program {
 
 #[test]
 fn a_suspended_process() -> Result<()> {
-    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+    with_cluster(Tool::selected(), &Program::default(), |cluster| {
         let (outside, next) = (Outside { simulator: &cluster.client.simulator() }, larger(&cluster.program));
         let suspended = [("Coordinators", "Launch"), ("Workers", "Terminate")];
         suspended.iter().try_for_each(|(group, process)| outside.processes("SuspendProcesses", group, process))?;
@@ -44,7 +44,7 @@ fn roll_for_a_secret_parameter_is_guarded() -> Result<()> {
 
 #[test]
 fn a_deregistered_image() -> Result<()> {
-    with_cluster(&Tool::ALL, &Program::default(), |cluster| {
+    with_cluster(Tool::selected(), &Program::default(), |cluster| {
         let (simulator, next) = (cluster.client.simulator(), larger(&cluster.program));
         publish_image(&simulator, "ami-0c0c0c0c0c0c0c0c0");
         simulator.remove_ec2(REGION, "image", seed::IMAGE_X86);
@@ -119,7 +119,7 @@ fn fewest_in_rollback(cluster: &mut Cluster, program: &Program) -> Result<(usize
 #[test]
 fn rollback_after_a_restart_keeps_nodes_serving() -> Result<()> {
     let program = Program::default().with("ec2", json!({ "workerCount": 4, "haCoordinatorCount": 3 }));
-    with_cluster(&Tool::ALL, &program.with("presto.version", 476), |cluster| {
+    with_cluster(Tool::selected(), &program.with("presto.version", 476), |cluster| {
         let restarted = program.with("presto.version", 483);
         cluster.apply(&restarted)?.shows("the whole cluster restarts")?;
         assert_eq!(fewest_in_rollback(cluster, &larger(&restarted))?, (2, 4));

@@ -11,6 +11,7 @@ use starburst_tests::support::deployment::outcome::apply_as_previewed;
 use starburst_tests::support::deployment::{Deployment, Program, Tool};
 use starburst_tests::support::outside::Outside;
 use starburst_tests::support::pulumi::{REGION, STACK};
+use starburst_tests::support::selection::selected;
 
 use super::repairs::warnings;
 
@@ -156,7 +157,7 @@ fn check_all(tool: Tool, column: usize, change: fn(&Outside<'_>, &str, &str) -> 
         client.apply(&program)?.success()?;
         let simulator = &client.simulator();
         let own = BTreeSet::from_iter(left.extract_if(.., |id, _| Outside { simulator }.physical(id).is_ok()));
-        for (id, kind) in own {
+        for (id, kind) in selected(own) {
             change(&Outside { simulator: &client.simulator() }, id, kind).context(id)?;
             let found = outcome(client.as_mut(), &program).unwrap_or_else(|error| format!("{error:#}"));
             if found != documented(id, kind, column).context(id)? {

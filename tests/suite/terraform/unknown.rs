@@ -9,6 +9,7 @@ use starburst_schema::terraform::resource;
 use crate::parity::rows::ROWS;
 use crate::parity::{compare::snake, over};
 use starburst_tests::support::pulumi::STACK;
+use starburst_tests::support::selection::selected;
 use starburst_tests::support::terraform::bench::TerraformBench;
 use starburst_tests::support::terraform::client::errors;
 use starburst_tests::support::terraform::core::Action;
@@ -27,7 +28,8 @@ fn config(path: &str, with: &str, value: &Json) -> Result<Json> {
 #[tokio::test]
 async fn an_unknown_value_of_any_field_is_no_error_and_its_apply_keeps_the_plan() -> Result<()> {
     let mut wrong = Vec::new();
-    for row in ROWS.iter().filter(|row| !(row.path.starts_with(TEMPLATE_PREFIX) && row.path.contains("template."))) {
+    let rows = ROWS.iter().filter(|row| !(row.path.starts_with(TEMPLATE_PREFIX) && row.path.contains("template.")));
+    for row in selected(rows) {
         if let Err(why) = with_unknown(row.path, row.with, row.first).await {
             wrong.push(format!("{}: {why:#}", row.path));
         }

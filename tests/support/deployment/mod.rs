@@ -16,7 +16,7 @@ use serde_json::{Value as Json, json};
 use tokio::runtime::{Builder, Runtime};
 
 use super::pulumi::{REGION, STACK};
-use super::{model_world, with};
+use super::{model_world, selection, with};
 
 /// What deploys the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,6 +30,11 @@ pub enum Tool {
 impl Tool {
     pub const BENCHES: [Self; 2] = [Self::PulumiBench, Self::TerraformBench];
     pub const ALL: [Self; 4] = [Self::PulumiBench, Self::TerraformBench, Self::Pulumi, Self::Terraform];
+
+    /// Returns the benches, and with `STARBURST_CHECKS=all` also the real clients.
+    pub fn selected() -> &'static [Self] {
+        if selection::wants_all() { &Self::ALL } else { &Self::BENCHES }
+    }
 
     pub fn is_pulumi(self) -> bool {
         matches!(self, Self::Pulumi | Self::PulumiBench)
