@@ -56,12 +56,21 @@ fn large() -> Json {
 
 /// Runs an operation, and changes the uploaded templates as soon as it has made this call.
 async fn planted_after<T>(simulator: &fake::World, call: &str, operation: impl Future<Output = T>) -> T {
-    let (mut operation, mut is_planted) = (std::pin::pin!(operation), false);
+    disturbed_after(simulator, call, plant, operation).await
+}
+
+async fn disturbed_after<T>(
+    simulator: &fake::World,
+    call: &str,
+    disturb: fn(&fake::World),
+    operation: impl Future<Output = T>,
+) -> T {
+    let (mut operation, mut is_disturbed) = (std::pin::pin!(operation), false);
     simulator.clear_calls();
     let polled = std::future::poll_fn(|context| {
-        if !is_planted && simulator.calls().iter().any(|made| made.action == call) {
-            plant(simulator);
-            is_planted = true;
+        if !is_disturbed && simulator.calls().iter().any(|made| made.action == call) {
+            disturb(simulator);
+            is_disturbed = true;
         }
         operation.as_mut().poll(context)
     });
@@ -137,6 +146,26 @@ async fn a_killed_create_goes_on_and_never_executes_a_change_set_of_another_temp
         let stored = created(&bench, &program).await?;
         ensure!(!has_planted(&simulator), "it ran");
         ensure!(bench.delete(&stored).await.is_err(), "it is protected");
+    }
+    Ok(())
+}
+
+/// Executes the new stack's change set, as a second run at the same time would.
+fn execute_change_set(simulator: &fake::World) {
+    simulator.advance_to(simulator.now().plus_ms(30_000));
+    let listed = simulator.call("cloudformation", "ListChangeSets", json!({ "StackName": STACK })).expect("listed");
+    let request = json!({ "StackName": STACK, "ChangeSetName": listed["Summaries"][0]["ChangeSetName"] });
+    simulator.call("cloudformation", "ExecuteChangeSet", request).expect("executed");
+}
+
+#[tokio::test]
+async fn a_failed_create_never_deletes_the_stack_that_another_run_is_creating() -> Result<()> {
+    for (call, plants_after) in [("CreateChangeSet", ""), ("GetTemplate", ""), ("GetTemplate", "PutObject")] {
+        let (bench, program) = (Bench::new().await?, named_cluster());
+        let create = planted_after(&bench.simulator, plants_after, bench.create(&program));
+        let create = failed(disturbed_after(&bench.simulator, call, execute_change_set, create).await?)?;
+        let is_deleted = bench.simulator.calls().iter().any(|made| made.action == "DeleteStack");
+        ensure!(!is_deleted && create.partial.is_none(), "after {call}: {}", create.text);
     }
     Ok(())
 }

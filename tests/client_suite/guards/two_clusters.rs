@@ -100,10 +100,10 @@ fn provider_aliases_cannot_share_a_stack() -> Result<()> {
         let backend = Backend::start(Aws::Model, 600.0)?;
         let options = ProjectOptions::new(client, &[("main.tf", &with_aliases(&["a", "b"]))]);
         let project = TerraformProject::new(ProjectOptions { env: backend.env(), ..options })?;
-        project.apply(&[])?.failure()?;
+        let first = project.apply(&[])?.failure()?;
         let created = project.run(&["state", "list"])?.success()?.stdout;
         let other = if created.trim().ends_with(".a") { "b" } else { "a" };
-        ensure!(created.lines().count() == 1, "{created}");
+        ensure!(created.lines().count() == 1, "{first}\nin the state: {created}");
 
         project.write("main.tf", &with_aliases(&[other]))?;
         project.run(&["import", &format!("starburst_presto_alluxio_cluster.{other}"), "shared"])?.success()?;

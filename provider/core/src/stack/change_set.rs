@@ -92,6 +92,12 @@ pub fn readiness(page: &ChangeSetPage) -> Readiness {
     }
 }
 
+/// Returns whether someone has executed this change set, or another one on its stack.
+#[must_use]
+pub fn is_overtaken(page: &ChangeSetPage) -> bool {
+    page.execution.starts_with("EXECUTE_") || page.execution == "OBSOLETE"
+}
+
 /// Returns whether AWS warns that it omitted changes because property values were requested.
 #[must_use]
 pub fn is_incomplete(page: &ChangeSetPage) -> bool {

@@ -139,10 +139,10 @@ impl Machine {
             return;
         }
         let event_status = history.newest_of_stack().map(|event| StackStatus::from(event.status.as_str()));
-        if status.is_busy()
-            && event_status.is_some_and(|event_status| event_status.is_terminal())
-            && self.decisions <= MAX_STALE_POLLS
-        {
+        let has_ended = status.is_busy() && event_status.as_ref().is_some_and(StackStatus::is_terminal);
+        // A stack that only seems empty would be deleted, so this doubt lasts until it is reported as a conflict.
+        let has_begun = status == StackStatus::ReviewInProgress && event_status.is_some_and(|shown| shown.is_busy());
+        if has_ended && self.decisions <= MAX_STALE_POLLS || has_begun && self.decisions <= MAX_DECISIONS {
             // Either the status or the events are stale, so read both again.
             self.phase = Phase::Describe;
             return self.call_at(now + Millis(1_000));

@@ -4,8 +4,8 @@
 use super::step::{self, Reply, Step};
 use super::{Machine, Phase, WaitingFor};
 use crate::ports::{
-    CallError, CallErrorKind, CallResult, ChangeSetPage, ChangeSetSummary, DeleteRequest, StackRequest, TemplateSource,
-    ValidationFinding,
+    CallError, CallErrorKind, CallResult, ChangeSetPage, ChangeSetSummary, DeleteRequest, Stack, StackRequest,
+    TemplateSource, ValidationFinding,
 };
 use crate::stack::change_set::{self, ChangeSet, ChangeSetUse, Prepared, Readiness};
 use crate::stack::change_set_wait::{Next, Wait};
@@ -13,7 +13,7 @@ use crate::stack::diagnosis::call_failure::{from_call_while, is_status_conflict}
 use crate::stack::diagnosis::failures;
 use crate::stack::events::Feed;
 use crate::stack::operation::{Operation, Outcome};
-use crate::stack::status::Class;
+use crate::stack::status::{Class, StackStatus};
 use crate::stack::token::{self, Call};
 use crate::time::{Millis, Timestamp};
 
@@ -46,6 +46,8 @@ pub(super) enum Stage {
     Compare,
     /// DescribeEvents, for early validation findings.
     Findings,
+    /// DescribeStacks, before a new stack is discarded with this result.
+    Inspect(Box<End>),
     /// Delete an empty or unusable change set, then finish with this result.
     Discard(Box<End>),
     /// ExecuteChangeSet.
@@ -89,6 +91,7 @@ impl Preparing {
             Stage::Read => Step::ChangeSet(stack, name, self.wait.values, self.wait.next.clone()),
             Stage::Findings => Step::Findings(self.set.id.clone()),
             Stage::Compare => Step::Template(stack, name),
+            Stage::Inspect(_) => Step::Describe(self.stack_id.clone()),
             // Deleting the empty stack also deletes its change set.
             Stage::Discard(_) if self.purpose == Purpose::Create => Step::Delete(DeleteRequest {
                 stack_id: self.stack_id.clone(),
@@ -145,6 +148,7 @@ impl Machine {
             Reply::Template(Err(error)) | Reply::ChangeSets(Err(error)) | Reply::ChangeSetPage(Err(error)) => {
                 self.prepare_again(now, preparing, &error);
             }
+            Reply::Stack(response) => self.inspected(now, preparing, response),
             Reply::Done(response) => self.done(now, preparing, response),
             _ => self.phase = Phase::Prepare(preparing),
         }
@@ -217,6 +221,24 @@ impl Machine {
         }
     }
 
+    fn discard(&mut self, preparing: Box<Preparing>, end: End) {
+        let stage = if preparing.purpose == Purpose::Create { Stage::Inspect } else { Stage::Discard };
+        self.go(preparing, stage(Box::new(end)));
+    }
+
+    /// Deletes a new stack only while it is empty. Another run may have executed a change set on it, and this one's
+    /// change set shows that earlier than the stack's status does.
+    fn inspected(&mut self, now: Timestamp, preparing: Box<Preparing>, response: CallResult<Option<Stack>>) {
+        let Stage::Inspect(end) = preparing.stage.clone() else { return self.phase = Phase::Prepare(preparing) };
+        let Ok(Some(stack)) = response else { return self.end_without(*end) };
+        let is_empty = StackStatus::from(stack.status.as_str()) == StackStatus::ReviewInProgress;
+        if is_empty && !change_set::is_overtaken(&preparing.wait.page) {
+            return self.go(preparing, Stage::Discard(end));
+        }
+        self.phase = Phase::Describe;
+        self.call_at(now + Millis(1_000));
+    }
+
     fn end_without(&mut self, end: End) {
         match end {
             End::NothingToDo if self.previews() => self.previewed(Prepared::Created(Box::default())),
@@ -287,7 +309,7 @@ impl Machine {
             (Next::Done, Readiness::Invalid) => self.go(preparing, Stage::Findings),
             (Next::Done, Readiness::Unusable) => {
                 let failure = failures::no_change_set(&self.operation, &preparing.wait.page.reason);
-                self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
+                self.discard(preparing, End::Failed(failure));
             }
         }
     }
@@ -303,7 +325,7 @@ impl Machine {
             return self.compare(preparing);
         }
         let failure = failures::exceeds_plan(&self.operation, &unplanned);
-        self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
+        self.discard(preparing, End::Failed(failure));
     }
 
     /// Reads a template from a bucket back before its change set is shown or executed.
@@ -318,7 +340,7 @@ impl Machine {
         match &preparing.request.template {
             TemplateSource::Hosted { url, text } if !change_set::is_same_template(text, read) => {
                 let failure = failures::object_changed(url);
-                self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
+                self.discard(preparing, End::Failed(failure));
             }
             _ => self.accept(preparing),
         }
@@ -326,7 +348,7 @@ impl Machine {
 
     fn accept(&mut self, preparing: Box<Preparing>) {
         let stage = match preparing.wait.readiness {
-            Readiness::Nothing => Stage::Discard(Box::new(End::NothingToDo)),
+            Readiness::Nothing => return self.discard(preparing, End::NothingToDo),
             _ if self.previews() => Stage::Findings,
             _ => Stage::Execute,
         };
@@ -339,7 +361,7 @@ impl Machine {
         preparing.set.findings = response.unwrap_or_default();
         if preparing.wait.readiness == Readiness::Invalid {
             let failure = failures::invalid(&self.operation, &preparing.wait.page.reason, &preparing.set.findings);
-            return self.go(preparing, Stage::Discard(Box::new(End::Failed(failure))));
+            return self.discard(preparing, End::Failed(failure));
         }
         self.previewed(Prepared::Created(Box::new(preparing.set)));
     }
