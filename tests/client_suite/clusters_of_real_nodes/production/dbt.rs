@@ -73,7 +73,8 @@ fn project(secured: &Secured) -> Result<Command> {
     fs::write(folder.join("profiles.yml"), profiles.to_string())?;
     let mut dbt = Command::new(Environment::Dbt.bin()?.join("dbt"));
     dbt.arg("run").current_dir(folder).env("DO_NOT_TRACK", "1");
-    dbt.env_remove("REQUESTS_CA_BUNDLE");
+    // Requests prefers both to the profile's file.
+    dbt.env_remove("REQUESTS_CA_BUNDLE").env_remove("CURL_CA_BUNDLE");
     Ok(dbt)
 }
 
