@@ -21,6 +21,10 @@ pub fn alluxio_caches(cluster: &Cluster) -> Result<()> {
 pub fn own_cache_is_never_stale(cluster: &Cluster) -> Result<()> {
     let (store, folder) = (cluster.world.s3.store(), "alluxio/lake/visits/data");
     put_iceberg_table(&cluster.world)?;
+    // The guard `cache-keys` gives a file of the last three seconds another key in each listing.
+    for (key, file) in store.below(BUCKET, folder) {
+        store.insert_earlier(BUCKET, &key, file);
+    }
     let with = format!("format = 'PARQUET', external_location = 's3://{BUCKET}/{folder}'");
     cluster.query(&format!("CREATE TABLE hive.sales.visits (id BIGINT, page VARCHAR) WITH ({with})"))?;
     let fetched = || {
