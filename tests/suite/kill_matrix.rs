@@ -1,4 +1,4 @@
-//! Kills the plugin at every call of every operation, before and after the call takes effect, and reruns the command.
+//! Kills the plugin at the selected calls of every operation, before or after they take effect, and reruns the command.
 //! The result must match an undisturbed run: one stack, with each operation performed once.
 
 mod digest;
@@ -22,7 +22,7 @@ const AN_HOUR: i64 = 3600;
 const FIRST_LOOKS: usize = 2;
 
 /// Tests the selected kill points of an operation, and returns their number and how many were not reached.
-async fn all_points(before: &Before, act: Act) -> Result<(usize, usize)> {
+async fn selected_points(before: &Before, act: Act) -> Result<(usize, usize)> {
     let like = Arc::new(points::undisturbed(before, act).await.with_context(|| act.name())?);
     let calls = u32::try_from(like.calls.len())?;
     let all = (0..calls).flat_map(|call| [Effect::HoldBefore, Effect::HoldAfter].map(|moment| (call, moment)));
@@ -69,7 +69,7 @@ async fn pulumi_recovers_from_a_kill_at_any_call() -> Result<()> {
     let mut told = Vec::new();
     let (mut passed, mut beside) = (0, 0);
     for act in Act::ALL {
-        let (points, missed) = all_points(if act == Act::Create { &nothing } else { &cluster }, act).await?;
+        let (points, missed) = selected_points(if act == Act::Create { &nothing } else { &cluster }, act).await?;
         told.push(format!("{} {points}", act.name()));
         (passed, beside) = (passed + points, beside + missed);
     }
@@ -98,7 +98,7 @@ async fn terraform_recovers_from_a_kill() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn blue_green_update_recovers_from_a_kill() -> Result<()> {
-    let (points, missed) = all_points(&Before::a_cluster().await?, Act::BlueGreen).await?;
+    let (points, missed) = selected_points(&Before::a_cluster().await?, Act::BlueGreen).await?;
     let (sampled, unmet) =
         over_terraform::sample(&over_terraform::Standing::a_cluster().await?, Act::BlueGreen).await?;
     println!(
@@ -110,7 +110,7 @@ async fn blue_green_update_recovers_from_a_kill() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn prepared_rollback_recovers_from_a_kill() -> Result<()> {
-    let (points, missed) = all_points(&Before::a_cluster().await?, Act::PreparedRoll).await?;
+    let (points, missed) = selected_points(&Before::a_cluster().await?, Act::PreparedRoll).await?;
     let (sampled, unmet) =
         over_terraform::sample(&over_terraform::Standing::a_cluster().await?, Act::PreparedRoll).await?;
     ensure!((missed + unmet) * 10 <= points + sampled, "{missed} and {unmet} points were not reached");

@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 use anyhow::{Result, ensure};
 use proptest::strategy::{Strategy as _, ValueTree as _};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
-use starburst_tests::support::selection::selected;
+use starburst_tests::support::selection::selected_count;
 
 use client::Protocol;
 use ledger::{Command, Ledger, Rule};
@@ -66,7 +66,7 @@ async fn all_hold(protocol: Protocol) -> Result<()> {
     let all = sequences::commands();
     // Failing sequences, grouped by their worst broken rule: the count and the first example.
     let mut found: BTreeMap<Rule, (usize, Vec<Command>)> = BTreeMap::new();
-    let count = selected(0..SEQUENCES).count();
+    let count = selected_count(SEQUENCES);
     for _ in 0..count {
         let commands = all.new_tree(&mut runner).map_err(|why| anyhow::anyhow!("{why}"))?.current();
         if let Some((worst, _)) = broken(protocol, &commands).await?.into_iter().min() {

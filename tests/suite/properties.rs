@@ -10,10 +10,10 @@ use starburst_provider::pulumi::wire::diff_response::DiffChanges;
 
 use crate::generate;
 use starburst_tests::support::pulumi::{Bench, to_json};
-use starburst_tests::support::selection::selected;
+use starburst_tests::support::selection::selected_count;
 
-/// Number of generated programs, unless `STARBURST_PROGRAMS` has another. Each is created in an empty account, refreshed
-/// and diffed.
+/// Number of generated programs in a run of all cases, unless `STARBURST_PROGRAMS` has another. Each is created in an
+/// empty account, refreshed and diffed.
 const PROGRAMS: usize = 400;
 
 /// Number of parallel tests that share the programs.
@@ -43,8 +43,7 @@ async fn create_then_refresh_leaves_an_empty_plan_4() -> Result<()> {
 async fn share(first: usize) -> Result<()> {
     let programs = generate::inputs();
     let bench = Bench::instant().await?;
-    let usual = selected(0..PROGRAMS).count();
-    let count = std::env::var("STARBURST_PROGRAMS").map_or(Ok(usual), |count| count.parse())?;
+    let count = std::env::var("STARBURST_PROGRAMS").map_or(Ok(selected_count(PROGRAMS)), |count| count.parse())?;
     for number in (first..count).step_by(TESTS) {
         // Seeding by number makes the programs reproducible, and lets each test generate only its own.
         let mut seed = [7; 32];

@@ -10,6 +10,11 @@ pub fn wants_all() -> bool {
     std::env::var_os(CHECKS).is_some_and(|wanted| wanted == "all")
 }
 
+/// Returns how many of this number of random cases this run tries.
+pub fn selected_count(all: usize) -> usize {
+    selected(0..all).count()
+}
+
 /// Returns the cases that this run tries.
 pub fn selected<T>(cases: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     cases.into_iter().step_by(if wants_all() { 1 } else { STEP })
