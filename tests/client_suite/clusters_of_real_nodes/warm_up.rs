@@ -6,6 +6,7 @@ use anyhow::{Context, Result, ensure};
 use fake_aws::seed::BUCKET;
 use serde_json::{Value, json};
 use starburst_tests::real::program::WORKERS;
+use starburst_tests::real::world::PACKAGES;
 use starburst_tests::real::{self, Cluster, Mode, Options, Program};
 
 use super::login::secured::Secured;
@@ -40,6 +41,8 @@ pub fn new_worker(cluster: &Cluster, change: impl FnOnce() -> Result<()>) -> Res
 /// Creates a cluster with a login, TLS between its nodes, and catalogs for Hive and Iceberg.
 fn start(base: &Path, options: Options, program: Program) -> Result<Secured> {
     let mut secured = Secured::with(base, options, program.metastore())?;
+    // The plugin must still upload the template when the root mount's bucket denies writes.
+    secured.usual = secured.usual.clone().with("stack.assetBucket", PACKAGES);
     secured.presto["authentication"]["oidc"] = Value::Null;
     secured.presto["internalTls"] = true.into();
     secured.sections["monitoring"] = Value::Null;

@@ -21,7 +21,8 @@ fn nodes_keep_trying() -> Result<()> {
     let needs = || databases::find(Kind::PostgreSql).map(drop);
     on_real_nodes_with(MEMORY, needs, |base| {
         let options = Options { timers: TIMERS, ..Options::default() };
-        let cluster = Cluster::with(base, options, Program::readme()?.release(476).mode(Mode::Embedded))?;
+        let program = Program::readme()?.release(476).mode(Mode::Embedded).asset_bucket();
+        let cluster = Cluster::with(base, options, program)?;
         let database = Database::start(Kind::PostgreSql, &databases::find(Kind::PostgreSql)?)?;
         database.sql("", "create view one as select 1 as id; grant select on one to public")?;
         // The long property moves the list to S3.
