@@ -45,3 +45,8 @@ pub use settings::{RepeatedTokens, Settings, WorldConfig};
 pub use time::{Clock, SimClock, Timestamp};
 pub use wire::{Server, serve, serve_on};
 pub use world::{ACCOUNT, CallRecord, World};
+
+/// With the system's allocator, scenarios spend a seventh of their time in it. Every allocation runs code of the crate
+/// that names the allocator, and this is the only optimized crate of the tests.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

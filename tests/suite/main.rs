@@ -68,7 +68,3 @@ mod template_delivery;
 mod terraform;
 mod unknown_values;
 mod values_as_given;
-
-/// With the system's allocator, the scenarios spend a seventh of their time in it.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
