@@ -9,7 +9,6 @@ use real_clients::missing::or_skip;
 use real_clients::node_packages::{ALLUXIO_ARCHIVE, mirror, published};
 use real_clients::{command, place};
 
-/// Slow tests add several gigabytes to the mirror.
 const LIMIT: Duration = Duration::from_secs(900);
 
 #[test]
@@ -24,9 +23,10 @@ fn holds_every_package() -> Result<()> {
         assert!(sums.contains(&format!("{}  {}\n", package.sha256, package.file())), "{}", package.file());
     }
     assert!(sums.contains(&format!("  {ALLUXIO_ARCHIVE}\n")));
-    let mut check = Command::new("sha256sum");
-    command::run(check.args(["--check", "--strict", "--quiet", "SHA256SUMS"]).current_dir(&folder), LIMIT)?
-        .success()?;
+    for line in sums.lines() {
+        let (sum, file) = line.split_once("  ").with_context(|| format!("no checksum and file: {line}"))?;
+        assert_eq!(place::sha256(&folder.join(file))?, sum, "{file}");
+    }
     Ok(())
 }
 
