@@ -14,6 +14,7 @@ use super::both::{Both, Outcome};
 use super::rows::{BODY, OTHER_BODY, ROWS, Row};
 use super::{over, set, three_workers};
 use crate::spelling::otherwise;
+use starburst_tests::support::selection::selected;
 use starburst_tests::support::terraform::core::Action;
 
 fn parsed(text: &str) -> Result<Json> {
@@ -135,10 +136,11 @@ fn assert_moved(row: &Row, ends: &[Outcome]) -> Result<()> {
     Ok(())
 }
 
-/// Tests every field of these sections, each with its own cluster.
+/// Tests the selected fields of these sections, each with its own cluster.
 async fn lives(sections: &[&str]) -> Result<()> {
     let mut wrong = Vec::new();
-    for row in ROWS.iter().filter(|row| sections.iter().any(|section| row.path.split('.').next() == Some(section))) {
+    let rows = ROWS.iter().filter(|row| sections.iter().any(|section| row.path.split('.').next() == Some(section)));
+    for row in selected(rows) {
         let field = FIELDS.iter().find(|field| field.path == row.path).context("no such field")?;
         let ended = match life(field, row).await {
             Ok(ends) => assert_moved(row, &ends),
