@@ -1,5 +1,5 @@
-//! Sets, changes and removes every field, and removes whole sections. Both clients must behave the same at each step,
-//! and plan no change afterwards.
+//! Sets, changes and removes the selected fields, and removes whole sections. Both clients must behave the same at each
+//! step, and plan no change afterwards.
 
 use std::collections::BTreeSet;
 
